@@ -77,6 +77,9 @@ class BaselineIT {
                 data, Map.of("io.stillpoint.vendor-old.cfg", List.of("instance=old")));
         DynamoDbClient client = SharedServer.client(server.endpoint(), key.get(0), key.get(1));
         StreamConsumer stream = new StreamConsumer(client, "Music")) {
+      // A data folder that is unpacked at another path may be a clone.
+      String moved = server.shell("recover --yes --choose deployment/clone=move");
+      assertTrue(moved.contains("Applied (move)"), moved);
       server.command("backend:install " + file.resolveSibling("example-backend.jar"));
       Waits.until("TTL has deleted song 4", () -> songs(client, "Music").size() == 3);
       Waits.until(
