@@ -208,10 +208,7 @@ public final class BackendDirectory {
   public List<InstanceState> instances() {
     List<InstanceState> states = new ArrayList<>();
     for (InstanceServices instance : services.all()) {
-      Registration<StorageEngine> current = instance.storage().current();
-      for (Registration<StorageEngine> registration : instance.storage().all()) {
-        states.add(state(registration, registration == current));
-      }
+      states.addAll(instance.storage().describe(BackendDirectory::state));
     }
     states.sort(Comparator.comparing(InstanceState::name).thenComparing(InstanceState::rejected));
     return states;

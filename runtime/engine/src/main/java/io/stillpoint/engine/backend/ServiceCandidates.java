@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.Deadline;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,5 +79,10 @@ final class ServiceCandidates<S> {
             .findFirst()
             .or(() -> registrations.stream().findFirst())
             .orElse(null);
+  }
+
+  /** Describes each registration, given whether it is the selected one, all as of one instant. */
+  synchronized <T> List<T> describe(BiFunction<Registration<S>, Boolean, T> description) {
+    return registrations.stream().map(each -> description.apply(each, each == current)).toList();
   }
 }
