@@ -482,7 +482,8 @@ class SecurityIT {
     outputs.put("terminal", server.process.output());
     // Kill the server, so that no file disappears during the search.
     server.close();
-    for (String folder : List.of("log", "data", "keys", "store")) {
+    assertFalse(Files.exists(data.resolve("keys")), "the master key is configured");
+    for (String folder : List.of("log", "data", "store")) {
       try (Stream<Path> files = Files.walk(data.resolve(folder))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           outputs.put(
