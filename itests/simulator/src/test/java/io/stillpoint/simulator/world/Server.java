@@ -129,6 +129,7 @@ public final class Server {
                 console,
                 DeploymentTarget.class,
                 plugins));
+    started.get(io.stillpoint.engine.admin.Deployment.class).setTarget(plugins);
     for (Database database : databases.values()) {
       Connection connection = new Connection(this, database, deployment.network());
       connections.add(connection);

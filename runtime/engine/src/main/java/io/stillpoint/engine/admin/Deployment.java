@@ -49,4 +49,10 @@ public interface Deployment {
    */
   String rollOut(
       Declarations basis, Declaration change, DeploymentTarget.Terms terms, @Nullable Path jar);
+
+  /**
+   * Sets the part of this server that applies declarations, or null once it stops. It needs this
+   * service, so a service reference to it would make a cycle. Does not block.
+   */
+  void setTarget(@Nullable DeploymentTarget target);
 }

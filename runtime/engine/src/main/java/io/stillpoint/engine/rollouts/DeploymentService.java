@@ -36,8 +36,6 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.component.annotations.ReferenceCardinality;
-import org.osgi.service.component.annotations.ReferencePolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,8 +82,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
   /** The count of the record's repairs at which the jars were last published. */
   private volatile long republished;
 
-  @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
-  volatile @Nullable DeploymentTarget target;
+  private volatile @Nullable DeploymentTarget target;
 
   @Activate
   public DeploymentService(
@@ -108,6 +105,11 @@ public final class DeploymentService implements Deployment, HealthCheck {
     scheduler = new Scheduler(backends.clock(), "deployment", 2);
     backends.services().addListener(instanceListener);
     scheduler.schedule(this::poll, Duration.ZERO);
+  }
+
+  @Override
+  public void setTarget(@Nullable DeploymentTarget target) {
+    this.target = target;
   }
 
   private DeploymentTarget requireTarget() {

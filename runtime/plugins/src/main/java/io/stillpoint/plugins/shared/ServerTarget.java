@@ -2,6 +2,7 @@ package io.stillpoint.plugins.shared;
 
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Declaration.Plugin;
+import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.plugins.config.ConfigurationReconciler;
 import io.stillpoint.plugins.config.SettingsCatalog;
@@ -12,19 +13,32 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
 /**
  * Implements {@link DeploymentTarget}. It passes each declaration to the part that manages its
  * kind.
  */
-@Component
+@Component(immediate = true)
 public final class ServerTarget implements DeploymentTarget {
   @Reference PluginManager plugins;
   @Reference DeclaredConfiguration configuration;
   @Reference ConfigurationReconciler reconciler;
   @Reference SettingsCatalog catalog;
+  @Reference Deployment deployment;
+
+  @Activate
+  void start() {
+    deployment.setTarget(this);
+  }
+
+  @Deactivate
+  void stop() {
+    deployment.setTarget(null);
+  }
 
   @Override
   public Declaration capture(Declaration subject, Consumer<Path> jars) {
