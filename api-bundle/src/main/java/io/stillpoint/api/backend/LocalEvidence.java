@@ -2,14 +2,12 @@ package io.stillpoint.api.backend;
 
 import java.io.IOException;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * What a server remembers about its instances outside their databases, where a restore cannot
  * rewind it. The engine registers this service, possibly after a backend has started. Backends need
  * not use it. Thread-safe.
  */
-@ProviderType
 public interface LocalEvidence {
   /** Returns why the other methods cannot be trusted now. An instance waits until this is empty. */
   Optional<String> problem();
