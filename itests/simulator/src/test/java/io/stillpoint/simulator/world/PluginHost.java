@@ -61,8 +61,8 @@ public final class PluginHost implements DeploymentTarget {
   public void finishStart() {}
 
   @Override
-  public Optional<String> conflict(Declaration applied) {
-    return Optional.empty();
+  public boolean hasApplied(Declaration declaration) {
+    return installed.equals(declaration);
   }
 
   @Override

@@ -62,13 +62,11 @@ public interface DeploymentTarget {
   /** Lets a starting server become ready, because it has tried to catch up. Idempotent. */
   void finishStart();
 
-  /** Returns how this server's own files contradict a plugin that was applied, if they do. */
-  Optional<String> conflict(Declaration applied);
-
-  /** Returns whether this server has lost its own record of a plugin that it once applied. */
-  default boolean hasForgotten(Declaration applied) {
-    return false;
-  }
+  /**
+   * Returns whether a declaration is the last that this server has applied under its key, and was
+   * applied completely. A plugin that the server has since rolled back by itself still counts.
+   */
+  boolean hasApplied(Declaration declaration);
 
   /** Returns why this server has rolled a plugin back during its probation. */
   Optional<String> withdrawal(Declaration applied);

@@ -298,9 +298,15 @@ public final class DeploymentService implements Deployment, HealthCheck {
     }
     DeploymentTarget server = target;
     if (server != null) {
-      reconciler.appliedPlugins().stream()
-          .flatMap(applied -> server.conflict(applied).stream())
-          .forEach(conflict -> log.add(new ResultLog.Entry(Result.Status.WARN, conflict)));
+      for (Declaration declared : reconciler.declared()) {
+        server
+            .withdrawal(declared)
+            .map(
+                reason ->
+                    "This server has withdrawn %s, which the deployment still declares: %s"
+                        .formatted(declared.title(), reason))
+            .ifPresent(warning -> log.add(new ResultLog.Entry(Result.Status.WARN, warning)));
+      }
     }
     return log.iterator().hasNext()
         ? new Result(log)

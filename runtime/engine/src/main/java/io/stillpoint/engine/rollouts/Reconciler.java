@@ -67,7 +67,7 @@ final class Reconciler {
   private final Supplier<DeploymentTarget> target;
   private final EngineClock clock;
   private final String self;
-  private final LocalState.Section<AppliedState> state;
+  private final LocalState.Section<OriginalPlugins> originals;
   private final Map<String, Failure> failures = new ConcurrentSkipListMap<>();
 
   /** The result of this server's last turn since it started. Guarded by this. */
@@ -87,7 +87,7 @@ final class Reconciler {
     this.jars = jars;
     this.target = target;
     self = servers.id();
-    state = local.section("plugins", AppliedState.CODEC, AppliedState.EMPTY);
+    originals = local.section("plugins", OriginalPlugins.CODEC, OriginalPlugins.EMPTY);
   }
 
   /** Does not block. */
@@ -95,9 +95,9 @@ final class Reconciler {
     return List.copyOf(failures.values());
   }
 
-  /** Does not block. */
-  Collection<Declaration> appliedPlugins() {
-    return state.get().applied().values();
+  /** Returns what this server should run. Does not block. */
+  Collection<Declaration> declared() {
+    return store.known().content().declaredFor(self).values();
   }
 
   /**
@@ -151,21 +151,19 @@ final class Reconciler {
         wanted.values().stream()
             .sorted(Comparator.comparing(Reconciler::precedence).thenComparing(Declaration::key))
             .toList()) {
-      boolean applied =
-          appliedPlugins().contains(declaration) && !target.get().hasForgotten(declaration);
-      if (!applied && !target.get().configured().contains(declaration)) {
+      if (!target.get().hasApplied(declaration)) {
         catchUp(record, declaration, starting);
       }
     }
-    record.declared().keySet().forEach(key -> state.set(state.get().withoutOriginal(key)));
+    record.declared().keySet().forEach(key -> originals.set(originals.get().without(key)));
     turn.ifPresent(rollout -> takeTurn(record, rollout));
-    for (Declaration applied : appliedPlugins()) {
+    for (Declaration applied : record.declaredFor(self).values()) {
       target.get().withdrawal(applied).ifPresent(reason -> withdraw(applied, reason));
     }
   }
 
   private Map<String, Declaration> wanted(DeploymentRecord record) {
-    Map<String, Declaration> wanted = new HashMap<>(state.get().originals());
+    Map<String, Declaration> wanted = new HashMap<>(originals.get().byKey());
     // What the record does not mention goes, as after a first rollout that was reverted.
     target.get().configured().forEach(held -> wanted.put(held.key(), held.removal()));
     wanted.putAll(record.declaredFor(self));
@@ -255,16 +253,15 @@ final class Reconciler {
   private void applyPlugin(DeploymentRecord record, Declaration declaration, Terms terms) {
     String key = declaration.key();
     Path jar = JarRepository.digestOf(declaration).map(jars::fetch).orElse(null);
-    if (!record.declared().containsKey(key) && !state.get().originals().containsKey(key)) {
-      state.set(state.get().withOriginal(target.get().capture(declaration, jars::add)));
+    if (!record.declared().containsKey(key) && !originals.get().byKey().containsKey(key)) {
+      originals.set(originals.get().with(target.get().capture(declaration, jars::add)));
     }
-    // After a crash from here on, the server may run either version, and must apply one again.
-    state.set(state.get().withoutApplied(key));
     target.get().apply(declaration, terms, jar);
-    boolean isOriginal = !record.declaredFor(self).containsKey(key);
-    state.set(isOriginal ? state.get().withoutOriginal(key) : state.get().withApplied(declaration));
+    if (!record.declaredFor(self).containsKey(key)) {
+      originals.set(originals.get().without(key));
+    }
     jars.retainLocally(
-        Stream.concat(record.needed().stream(), state.get().originals().values().stream())
+        Stream.concat(record.needed().stream(), originals.get().byKey().values().stream())
             .toList());
   }
 

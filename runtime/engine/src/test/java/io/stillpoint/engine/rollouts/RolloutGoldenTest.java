@@ -32,10 +32,10 @@ class RolloutGoldenTest {
   void keepsStoredFormats() {
     assertSameBytes("rollout-receipt.json", Receipt.failed(ROLLOUT, "No."), Receipt.CODEC);
     assertSameBytes(
-        "applied-declarations.json",
-        AppliedState.EMPTY
-            .withApplied(new Declaration.Instance("main", "com.acme", Map.of("host", "db")))
-            .withOriginal(new Declaration.Settings("stillpoint", Map.of())),
-        AppliedState.CODEC);
+        "original-plugins.json",
+        OriginalPlugins.EMPTY
+            .with(new Declaration.Instance("main", "com.acme", Map.of("host", "db")))
+            .with(new Declaration.Settings("stillpoint", Map.of())),
+        OriginalPlugins.CODEC);
   }
 }

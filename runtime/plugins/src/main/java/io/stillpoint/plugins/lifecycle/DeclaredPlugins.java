@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,10 @@ import org.osgi.framework.BundleException;
  */
 public final class DeclaredPlugins {
   private final Map<String, PluginChange> lastChanges = new ConcurrentHashMap<>();
+
+  /** The bundles whose last change has not succeeded. Until a restart, either version may run. */
+  private final Set<String> unfinished = ConcurrentHashMap.newKeySet();
+
   private final ChangeRunner runner;
   private final PluginSwitch plugins;
   private final PluginStore store;
@@ -121,10 +126,12 @@ public final class DeclaredPlugins {
   }
 
   public void apply(Plugin plugin, Terms terms, @Nullable Path file) {
+    unfinished.add(plugin.bundle());
     lastChanges.remove(plugin.bundle());
     lastChanges.put(
         plugin.bundle(),
         runner.change("Apply " + plugin.title(), () -> change(plugin, terms, file)));
+    unfinished.remove(plugin.bundle());
   }
 
   private PluginChange change(Plugin plugin, Terms terms, @Nullable Path file)
@@ -181,10 +188,19 @@ public final class DeclaredPlugins {
     return Optional.ofNullable(lastChanges.get(bundle));
   }
 
-  public boolean hasForgotten(Plugin plugin) {
-    return plugin.origin() != Plugin.Origin.SHIPPED
-        && store.stateOf(plugin.bundle()).declared() instanceof Source.Shipped
-        && withdrawal(plugin).isEmpty();
+  public boolean hasApplied(Plugin plugin) {
+    PluginState state = store.stateOf(plugin.bundle());
+    Source applied =
+        state
+            .withdrawal()
+            .<Source>map(failed -> new Source.Stored(failed.sha256()))
+            .orElse(state.declared());
+    return !unfinished.contains(plugin.bundle())
+        && switch (plugin.origin()) {
+          case JAR -> applied.equals(new Source.Stored(plugin.sha256()));
+          case NONE -> applied instanceof Source.Absent;
+          case SHIPPED -> applied instanceof Source.Shipped && copies.isShipped(plugin.bundle());
+        };
   }
 
   public Optional<String> withdrawal(Plugin plugin) {
@@ -193,15 +209,6 @@ public final class DeclaredPlugins {
         .withdrawal()
         .filter(failed -> failed.sha256().equals(plugin.sha256()))
         .map(PluginState.Withdrawal::reason);
-  }
-
-  /** Leaves pins and files to their own health check. */
-  public Optional<String> conflict(Plugin plugin) {
-    return withdrawal(plugin)
-        .map(
-            reason ->
-                "This server has withdrawn %s, which the deployment still declares: %s"
-                    .formatted(plugin.title(), reason));
   }
 
   private void requireNoFile(String bundle) throws RejectedJarException {

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.osgi.framework.Bundle;
 
 /**
@@ -25,6 +26,7 @@ import org.osgi.framework.Bundle;
  * <p>Not thread safe; {@link ChangeRunner} serializes the changes.
  */
 final class JarCopies {
+  private final Set<String> knownShipped = ConcurrentHashMap.newKeySet();
   private final PluginFolders folders;
 
   /** By symbolic name. */
@@ -53,6 +55,18 @@ final class JarCopies {
   Optional<PluginJar> copyShipped(String bundle) throws IOException, RejectedJarException {
     Path shipped = folders.shipped(bundle);
     return shipped == null ? Optional.empty() : Optional.of(copy(shipped));
+  }
+
+  /** Returns whether the distribution has a readable jar of a bundle. Any thread may poll this. */
+  boolean isShipped(String bundle) {
+    try {
+      if (!knownShipped.contains(bundle) && folders.shipped(bundle) != null) {
+        knownShipped.add(bundle);
+      }
+      return knownShipped.contains(bundle);
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   private PluginJar copy(Path file) throws RejectedJarException {

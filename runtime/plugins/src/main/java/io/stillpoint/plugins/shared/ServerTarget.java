@@ -55,15 +55,10 @@ public final class ServerTarget implements DeploymentTarget {
   }
 
   @Override
-  public Optional<String> conflict(Declaration applied) {
-    return applied instanceof Plugin plugin
-        ? plugins.declared().conflict(plugin)
-        : Optional.empty();
-  }
-
-  @Override
-  public boolean hasForgotten(Declaration applied) {
-    return applied instanceof Plugin plugin && plugins.declared().hasForgotten(plugin);
+  public boolean hasApplied(Declaration declaration) {
+    return declaration instanceof Plugin plugin
+        ? plugins.declared().hasApplied(plugin)
+        : configured().contains(declaration);
   }
 
   @Override
