@@ -1,7 +1,8 @@
 package io.stillpoint.plugins;
 
 /**
- * The one place where an instance, a setting or a plugin is defined, and can be changed.
+ * The one place where an instance or a setting is defined, and can be changed. A plugin has a
+ * {@link PluginOwner} instead.
  *
  * @param name for people, such as {@code etc/stillpoint.cfg} or {@code --database}
  */

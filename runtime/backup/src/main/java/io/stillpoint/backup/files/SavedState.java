@@ -34,12 +34,13 @@ import org.jspecify.annotations.Nullable;
  * @param deployment identifies the metadata store, so that a new one never replaces this state
  * @param time the tables and keys were read after this time
  * @param keys the stored rows of the active access keys, by name; their secrets are encrypted
- * @param revoked the IDs of all revoked keys
+ * @param revoked the IDs of all revoked keys. {@code record} has them too, but is empty until the
+ *     deployment record has its first revision
  * @param abandonedTimelines the IDs of the timelines that its instances have left for another
  *     branch
  * @param supersededTimelines the IDs of all timelines of its instances but the current ones
  * @param declarations by key, the details of its shared plugins, instances and settings. They are
- *     only shown, so they need no signature
+ *     only shown, when {@code record} cannot be verified, so they need no signature
  * @param record the signed deployment record, as {@code RecordEvidence} exports it
  */
 public record SavedState(

@@ -14,6 +14,8 @@ import io.stillpoint.plugins.config.Configurations.Running;
 import io.stillpoint.server.audit.AuditEvent;
 import io.stillpoint.server.config.ConfigurationAudit;
 import io.stillpoint.server.config.ConfigurationProperties;
+import io.stillpoint.support.concurrent.Backoff;
+import io.stillpoint.support.concurrent.Retry;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.support.config.ConfigurationStatus;
@@ -58,6 +60,8 @@ public final class ConfigurationReconciler implements ConfigurationFiles {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationReconciler.class);
   private static final long POLL_INTERVAL_MILLIS = 250;
   private static final Duration WAIT_INTERVAL = Duration.ofMillis(20);
+  private static final Retry PASSES =
+      Retry.onResult().withBackoff(new Backoff(WAIT_INTERVAL, WAIT_INTERVAL));
 
   /** Covers an instance's trial, its restart and a return to the old settings. */
   private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(150);
@@ -199,15 +203,16 @@ public final class ConfigurationReconciler implements ConfigurationFiles {
    * refused.
    */
   public synchronized void apply(Subject subject) {
-    Deadline deadline = Deadline.after(APPLY_TIMEOUT);
-    Outcome outcome = reconcile().get(subject);
-    while (outcome instanceof Outcome.Pending) {
-      if (deadline.hasPassed() || !Wait.pause(WAIT_INTERVAL)) {
-        throw new AdminException("The change did not take effect in time; see health:check.");
-      }
-      outcome = reconcile().get(subject);
-    }
-    if (outcome instanceof Outcome.Refused refused) {
+    Outcome outcome =
+        PASSES
+            .callUntil(
+                Deadline.after(APPLY_TIMEOUT),
+                this::reconcile,
+                outcomes -> !(outcomes.get(subject) instanceof Outcome.Pending))
+            .get(subject);
+    if (outcome instanceof Outcome.Pending) {
+      throw new AdminException("The change did not take effect in time; see health:check.");
+    } else if (outcome instanceof Outcome.Refused refused) {
       throw new AdminException(refused.definition() + ": " + refused.reason());
     }
   }

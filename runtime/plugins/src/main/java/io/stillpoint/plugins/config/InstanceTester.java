@@ -5,8 +5,9 @@ import io.stillpoint.engine.admin.ChangeGuard;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.plugins.config.InstanceTrial.Depth;
 import io.stillpoint.plugins.config.InstanceTrial.Result;
+import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Failures;
-import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.support.concurrent.Retry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -20,7 +21,8 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = InstanceTester.class)
 public final class InstanceTester {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+  private static final Retry POLL =
+      Retry.onResult().withBackoff(new Backoff(Duration.ofMillis(5), Duration.ofMillis(10)));
 
   private final Configurations configurations;
   private final InstanceControl engine;
@@ -50,13 +52,9 @@ public final class InstanceTester {
     Depth depth =
         serving(name).map(StorageService::canOverlap).orElse(true) ? Depth.CONNECT : Depth.VALIDATE;
     try (InstanceTrial trial = new InstanceTrial(configurations, guard, definition, depth)) {
-      Deadline deadline = Deadline.after(TIMEOUT);
-      Result result = trial.check();
-      while (result instanceof Result.Silent
-          && !deadline.hasPassed()
-          && Wait.pause(POLL_INTERVAL)) {
-        result = trial.check();
-      }
+      Result result =
+          POLL.callUntil(
+              Deadline.after(TIMEOUT), trial::check, each -> !(each instanceof Result.Silent));
       return problemOf(name, result);
     } catch (IOException e) {
       return Optional.of(Failures.message(e));

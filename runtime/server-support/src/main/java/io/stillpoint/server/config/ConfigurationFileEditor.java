@@ -1,18 +1,19 @@
 package io.stillpoint.server.config;
 
+import io.stillpoint.support.config.DurableFiles;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -76,18 +77,12 @@ public final class ConfigurationFileEditor {
     if (exists && !Files.isWritable(target)) {
       throw new AccessDeniedException(target.toString());
     }
-    // Not DurableFiles, whose files get the default mode: a server does not start if others can
-    // write to a file in etc/.
-    Path temporary = Files.createTempFile(target.getParent(), ".edit", null);
-    try (FileChannel folder = FileChannel.open(target.getParent())) {
-      Files.write(temporary, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-      if (exists) {
-        Files.setPosixFilePermissions(temporary, Files.getPosixFilePermissions(target));
-      }
-      Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-      folder.force(true);
-    } finally {
-      Files.deleteIfExists(temporary);
-    }
+    Set<PosixFilePermission> mode =
+        exists
+            ? Files.getPosixFilePermissions(target)
+            : PosixFilePermissions.fromString("rw-------");
+    DurableFiles.replace(target, content, PosixFilePermissions.asFileAttribute(mode));
+    // The umask may have narrowed the mode.
+    Files.setPosixFilePermissions(target, mode);
   }
 }
