@@ -5,6 +5,7 @@ import static io.stillpoint.support.config.SettingTypes.integer;
 import static io.stillpoint.support.config.SettingTypes.listOf;
 import static io.stillpoint.support.config.SettingTypes.secret;
 
+import io.stillpoint.server.config.BackupKeys;
 import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.support.config.Setting;
 import io.stillpoint.support.config.SettingValues;
@@ -34,7 +35,7 @@ public record BackupSettings(
     int rate,
     Map<String, Bucket> buckets,
     List<Schedule> schedules) {
-  public static final String PID = "io.stillpoint.backup";
+  public static final String PID = BackupKeys.PID;
   public static final String FILE = "etc/" + PID + ".cfg";
 
   /** The keys of {@value #FILE}. */
@@ -128,7 +129,7 @@ public record BackupSettings(
   /** Returns the part of a configuration that is about the backup store. */
   static Map<String, String> storeKeys(Map<String, String> configuration) {
     Map<String, String> store = new HashMap<>(configuration);
-    store.keySet().removeIf(key -> !key.startsWith(LocationKeys.STORE.location().key()));
+    store.keySet().removeIf(key -> !BackupKeys.isAboutStore(key));
     return store;
   }
 

@@ -5,6 +5,7 @@ import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.deployment.signed.DeploymentRecord;
 import io.stillpoint.engine.deployment.signed.RecordEvidence;
+import io.stillpoint.server.config.BackupKeys;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -58,7 +59,7 @@ record SavedDeclarations(RecordEvidence evidence) {
       return declaration;
     }
     Map<String, String> values = new HashMap<>(settings.values());
-    values.keySet().removeIf(key -> key.equals("store") || key.startsWith("store."));
+    values.keySet().removeIf(BackupKeys::isAboutStore);
     return new Declaration.Settings(settings.pid(), values);
   }
 }

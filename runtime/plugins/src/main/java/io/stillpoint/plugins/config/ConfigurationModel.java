@@ -1,6 +1,7 @@
 package io.stillpoint.plugins.config;
 
 import io.stillpoint.plugins.Owner;
+import io.stillpoint.server.config.BackupKeys;
 import io.stillpoint.server.config.ServerKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -127,7 +128,7 @@ public final class ConfigurationModel {
     Definition assembled = Definition.ofSettings(first.owner(), subject.name(), values);
     // The default store is the data folder, unencrypted, which neither owner has asked for.
     boolean lacksStore =
-        subject.name().equals(SettingGroup.BACKUP_PID)
+        subject.name().equals(BackupKeys.PID)
             && isContested(SettingGroup.BACKUP_STORE)
             && kept.map(Definition::isDisabled).orElse(true);
     return lacksStore

@@ -2,6 +2,7 @@ package io.stillpoint.plugins.config;
 
 import io.stillpoint.engine.admin.ChangeGuard;
 import io.stillpoint.plugins.Owner;
+import io.stillpoint.server.config.BackupKeys;
 import io.stillpoint.server.config.ConfigurationTracker;
 import io.stillpoint.server.config.ServerKeys;
 import io.stillpoint.support.config.SecretReference;
@@ -121,8 +122,7 @@ record ConfigurationPlanner(
     if (invalid.isEmpty()) {
       return new Step.Load(wanted);
     }
-    if (wanted.pid().equals(SettingGroup.BACKUP_PID)
-        && (starting || (old != null && old.isDisabled()))) {
+    if (wanted.pid().equals(BackupKeys.PID) && (starting || (old != null && old.isDisabled()))) {
       // The component has only the file's part of its settings, which may lack the store.
       Definition disabled = wanted.disabled(invalid.get());
       return disabled.equals(old)

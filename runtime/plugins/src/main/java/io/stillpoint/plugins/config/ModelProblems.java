@@ -2,6 +2,7 @@ package io.stillpoint.plugins.config;
 
 import io.stillpoint.plugins.Owner;
 import io.stillpoint.plugins.config.ConfigurationModel.Conflict;
+import io.stillpoint.server.config.BackupKeys;
 import io.stillpoint.server.config.ServerKeys;
 import io.stillpoint.support.config.InstanceKeys;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ record ModelProblems(ConfigurationModel model, Set<String> registered) {
   static final List<String> LISTENER_PIDS = List.of("io.stillpoint.http", "io.stillpoint.admin");
 
   private static final List<String> SERVER_PIDS =
-      Stream.of(List.of(ServerKeys.PID), LISTENER_PIDS, List.of(SettingGroup.BACKUP_PID))
+      Stream.of(List.of(ServerKeys.PID), LISTENER_PIDS, List.of(BackupKeys.PID))
           .flatMap(List::stream)
           .toList();
 

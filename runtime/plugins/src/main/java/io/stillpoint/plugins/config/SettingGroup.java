@@ -1,5 +1,6 @@
 package io.stillpoint.plugins.config;
 
+import io.stillpoint.server.config.BackupKeys;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -10,18 +11,18 @@ import java.util.Map;
  * @param name the key, or what all of the keys begin with, such as {@code bucket.imports}
  */
 record SettingGroup(String pid, String name) {
-  static final String BACKUP_PID = "io.stillpoint.backup";
-  static final SettingGroup BACKUP_STORE = new SettingGroup(BACKUP_PID, "store");
+
+  static final SettingGroup BACKUP_STORE = new SettingGroup(BackupKeys.PID, BackupKeys.STORE);
 
   static SettingGroup of(String pid, String key) {
     int lastDot = key.lastIndexOf('.');
     return new SettingGroup(
-        pid, pid.equals(BACKUP_PID) && lastDot > 0 ? key.substring(0, lastDot) : key);
+        pid, pid.equals(BackupKeys.PID) && lastDot > 0 ? key.substring(0, lastDot) : key);
   }
 
   /** Returns those of a definition's values that belong to this group. */
   Map<String, String> valuesIn(Definition definition) {
-    if (!pid.equals(BACKUP_PID)) {
+    if (!pid.equals(BackupKeys.PID)) {
       // A lookup, because there may be thousands of placements and quotas.
       String value = pid.equals(definition.pid()) ? definition.values().get(name) : null;
       return value == null ? Map.of() : Map.of(name, value);
@@ -38,6 +39,6 @@ record SettingGroup(String pid, String name) {
   /** Returns the name that commands use. */
   @Override
   public String toString() {
-    return pid.equals(BACKUP_PID) ? "backup." + name : name;
+    return pid.equals(BackupKeys.PID) ? "backup." + name : name;
   }
 }

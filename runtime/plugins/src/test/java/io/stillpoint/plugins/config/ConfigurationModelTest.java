@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.plugins.Owner;
+import io.stillpoint.server.config.BackupKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("OPS-24")
 class ConfigurationModelTest {
-  private static final String BACKUP = SettingGroup.BACKUP_PID;
+  private static final String BACKUP = BackupKeys.PID;
   private static final Subject MAIN = Subject.instance("main");
   private static final Definition DECLARED_MAIN =
       Definition.ofInstance(Owner.DEPLOYMENT, "acme", "main", Map.of("host", "declared"));

@@ -3,6 +3,7 @@ package io.stillpoint.engine.deployment.signed;
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.OriginalsDeclarations;
+import io.stillpoint.server.config.BackupKeys;
 import io.stillpoint.server.config.ServerKeys;
 import java.util.HashMap;
 import java.util.List;
@@ -15,8 +16,6 @@ import org.osgi.service.component.annotations.Reference;
 /** Turns the record that a clone has inherited into that of a deployment of its own. */
 @Component
 public final class DetachedRecord implements OriginalsDeclarations {
-  /** The settings of the backup store, the buckets and the schedules. */
-  private static final String BACKUP_PID = "io.stillpoint.backup";
 
   private final Metadata metadata;
   private final DeploymentStore store;
@@ -54,7 +53,7 @@ public final class DetachedRecord implements OriginalsDeclarations {
     }
     if (declaration instanceof Declaration.Settings settings) {
       Map<String, String> values = new HashMap<>(settings.values());
-      if (settings.pid().equals(BACKUP_PID)) {
+      if (settings.pid().equals(BackupKeys.PID)) {
         values.clear();
       } else if (settings.pid().equals(ServerKeys.PID)) {
         values
