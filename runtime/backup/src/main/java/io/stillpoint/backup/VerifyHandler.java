@@ -28,7 +28,6 @@ import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -146,7 +145,7 @@ final class VerifyHandler extends BackupJobHandler {
   /** What a check has seen or repaired says nothing about a database that was rolled back since. */
   private void restartAfterRollback(String instance) {
     KnownTimelines timelines = context.host().timelines();
-    if (timeline != null && timelines.superseded(Set.of()).contains(timeline)) {
+    if (timeline != null && timelines.isSuperseded(timeline)) {
       restart(/* archive= */ false);
     }
     timeline = timelines.current(instance);

@@ -10,7 +10,6 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.feature.FeatureHost;
-import io.stillpoint.engine.request.Caller;
 import io.stillpoint.migration.admin.Migrations;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,9 +70,8 @@ public final class MigrationFindings implements FindingSource {
   }
 
   private Finding describe(TableRegistration table) {
-    String account = table.account().equals(Caller.DEFAULT_ACCOUNT) ? "" : table.account() + "/";
     return new Finding(
-        "migration/" + account + table.name(),
+        Finding.tableSubject("migration", table.account(), table.name()),
         "The table was rolled back to a time during its migration. It is read-only, even if the migration had finished since.",
         List.of(
             new Remedy(

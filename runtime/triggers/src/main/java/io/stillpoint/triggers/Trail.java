@@ -11,7 +11,6 @@ import io.stillpoint.engine.deployment.KnownTimelines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Where a shard has been, so that it can notice a rollback of its table and go back far enough.
@@ -61,7 +60,7 @@ record Trail(List<Bookmark> places, Optional<String> timeline, Optional<String> 
    * Returns the shard's timeline if a new one has replaced it. A swap to another instance does not.
    */
   Optional<String> endedTimeline(KnownTimelines timelines) {
-    return timeline.filter(timelines.superseded(Set.of())::contains);
+    return timeline.filter(timelines::isSuperseded);
   }
 
   /** Returns the last rollback, even if the shard has not read since. */

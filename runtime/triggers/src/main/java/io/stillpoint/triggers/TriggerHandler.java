@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
@@ -104,10 +103,9 @@ final class TriggerHandler implements JobHandler {
   }
 
   private boolean hasNewTimeline() {
-    Set<String> ended = context.host().timelines().superseded(Set.of());
     return saved.stream()
         .flatMap(shard -> shard.trail().timeline().stream())
-        .anyMatch(ended::contains);
+        .anyMatch(context.host().timelines()::isSuperseded);
   }
 
   private void declineIfUnreadable() {

@@ -196,7 +196,7 @@ public final class ContinuousBackups implements AutoCloseable {
                 each ->
                     each.table().id().equals(window.table().id()) && each.problem().isPresent());
     String problem;
-    if (archives.timelineOf(window).filter(timelines.superseded(Set.of())::contains).isPresent()) {
+    if (archives.timelineOf(window).filter(timelines::isSuperseded).isPresent()) {
       problem =
           "has not continued since its database was rolled back, so its end differs from the table";
     } else if (trailsByMoreThan(window, failing ? MAX_FAILING_LAG : MAX_LAG)) {

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.admin;
 
+import io.stillpoint.engine.request.Caller;
 import java.util.List;
 
 /**
@@ -45,5 +46,12 @@ public record Finding(String subject, String problem, List<Remedy> remedies) {
 
   public Finding {
     remedies = List.copyOf(remedies);
+  }
+
+  /**
+   * Returns a subject such as {@code table/Orders}, which names any account but the default one.
+   */
+  public static String tableSubject(String prefix, String account, String table) {
+    return prefix + "/" + (account.equals(Caller.DEFAULT_ACCOUNT) ? "" : account + "/") + table;
   }
 }

@@ -83,7 +83,8 @@ public final class CloneFindings implements FindingSource {
     return new Finding(
         SUBJECT,
         "%s It was registered at %s."
-            .formatted(CloneGuard.MAY_BE_CLONE, String.join(" and ", new TreeSet<>(move.from()))),
+            .formatted(
+                InstanceRecord.MAY_BE_CLONE, String.join(" and ", new TreeSet<>(move.from()))),
         List.of(confirm, detach));
   }
 

@@ -14,7 +14,6 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(service = CloneGuard.class)
 public final class CloneGuard {
-  static final String MAY_BE_CLONE = "The home's database is at a new address, and may be a clone.";
 
   private final BackendDirectory backends;
   private final Metadata metadata;
@@ -36,7 +35,11 @@ public final class CloneGuard {
   /** Returns why this server must not act outside its home, or empty if it may. */
   public Optional<String> isolation() {
     return unverifiedHome()
-        .or(() -> timelines.unconfirmedMove().map(move -> MAY_BE_CLONE + " Run recover."));
+        .or(
+            () ->
+                timelines
+                    .unconfirmedMove()
+                    .map(move -> InstanceRecord.MAY_BE_CLONE + " Run recover."));
   }
 
   /** Returns why this server must not even connect to an instance, or empty if it may. */
@@ -57,19 +60,6 @@ public final class CloneGuard {
     String home = metadata.home();
     return backends.admission().isAdmitted(home) || timelines.wasVerified(home)
         ? Optional.empty()
-        : Optional.of("The home instance '" + home + "' has not been admitted. See health:check.");
-  }
-
-  static Optional<String> exclusion(InstanceRecord home, String instance) {
-    if (home.move() != null) {
-      return Optional.of(
-          "The instance '%s' is not used. %s Run recover.".formatted(instance, MAY_BE_CLONE));
-    }
-    return home.disowned().contains(instance)
-        ? Optional.of(
-            ("The instance '%s' belongs to the deployment from which this one was cloned."
-                    + " Give a database of your own another name.")
-                .formatted(instance))
-        : Optional.empty();
+        : Optional.of(HomeLocator.notAdmitted(home));
   }
 }

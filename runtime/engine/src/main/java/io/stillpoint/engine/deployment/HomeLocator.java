@@ -157,9 +157,11 @@ public final class HomeLocator {
   }
 
   static ServiceException unverified(String home) {
-    return new ServiceException(
-        ErrorType.SERVICE_UNAVAILABLE,
-        "The home instance '" + home + "' has not been admitted. See health:check.");
+    return new ServiceException(ErrorType.SERVICE_UNAVAILABLE, notAdmitted(home));
+  }
+
+  static String notAdmitted(String home) {
+    return "The home instance '" + home + "' has not been admitted. See health:check.";
   }
 
   /** Makes the next lease look for a marker first. */

@@ -92,6 +92,11 @@ public final class KnownTimelines {
     return superseded;
   }
 
+  /** Returns whether this server knows that another timeline has replaced the given one. */
+  public boolean isSuperseded(String timeline) {
+    return superseded(Set.of()).contains(timeline);
+  }
+
   private Stream<History> histories() {
     return backends.instances().stream()
         .flatMap(instance -> timelines.history(instance.name()).stream());

@@ -4,6 +4,7 @@ import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.deployment.timeline.InstanceRecord;
 import io.stillpoint.engine.deployment.timeline.Timeline;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,7 @@ public final class RollbackCheck implements HealthCheck, MetricSource {
     if (timelines.unconfirmedMove().isPresent()) {
       return new Result(
           Result.Status.WARN,
-          CloneGuard.MAY_BE_CLONE
+          InstanceRecord.MAY_BE_CLONE
               + " Other instances, triggers, migrations and backups wait. Run recover.");
     }
     String warnings =

@@ -247,7 +247,7 @@ public final class Timelines {
   Optional<String> exclusion(String instance) {
     return metadata.isHome(instance)
         ? Optional.empty()
-        : lastVerified(metadata.home()).flatMap(home -> CloneGuard.exclusion(home, instance));
+        : lastVerified(metadata.home()).flatMap(home -> home.exclusion(instance));
   }
 
   /** Changes the record of the home, or fails if its move is no longer the given one. */

@@ -10,7 +10,6 @@ import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.deployment.ServerRegistry;
-import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.recovery.TableCopies.Diagnosis;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,9 +75,7 @@ public final class TableFindings implements FindingSource {
   }
 
   private static String subject(TableCopies table) {
-    return "table/"
-        + (table.account().equals(Caller.DEFAULT_ACCOUNT) ? "" : table.account() + "/")
-        + table.name();
+    return Finding.tableSubject("table", table.account(), table.name());
   }
 
   /** Leaves out the tables of a refused database, about which the operator decides as a whole. */
