@@ -85,7 +85,7 @@ public final class Check {
     SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
     HomeName homeName = new HomeName(settings);
     ServerFolder noFolder = ServerFolder.none();
-    LocalState state = LocalState.inMemory();
+    LocalState state = new LocalState(noFolder);
     KnownDatabases databases = new KnownDatabases(state);
     HomeLocator homeLocator = new HomeLocator(backends, homeName, databases, noFolder);
     Metadata metadata = new Metadata(backends, homeName, homeLocator);

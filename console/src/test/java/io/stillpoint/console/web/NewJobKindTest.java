@@ -264,7 +264,7 @@ class NewJobKindTest {
   private static Metadata metadataOn(BackendDirectory backends) {
     HomeName home = new HomeName(new SettingsSource(Map.of()));
     ServerFolder folder = ServerFolder.none();
-    KnownDatabases databases = new KnownDatabases(LocalState.inMemory());
+    KnownDatabases databases = new KnownDatabases(new LocalState(folder));
     return new Metadata(backends, home, new HomeLocator(backends, home, databases, folder));
   }
 }

@@ -25,6 +25,7 @@ import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.deployment.LocalState;
+import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
@@ -119,7 +120,7 @@ final class BackupServer implements AutoCloseable {
     service = BackupService.of(context, engine.jobs, lease);
     BackupOperations operations = new BackupOperations(service, engine.operations);
     backups = new BackupAdmin(service, operations, engine.operations);
-    takeover = new StoreTakeover(engine.host, service, LocalState.in(folder));
+    takeover = new StoreTakeover(engine.host, service, new LocalState(ServerFolder.at(folder)));
     saver =
         new StateSaver(
             engine.host, service, new KeyRecovery(keys), TestKeys.evidence(keys), takeover);

@@ -6,16 +6,15 @@ import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.support.config.StateFile;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,27 +50,13 @@ public final class LocalState {
   private boolean closed;
 
   @Activate
-  public LocalState(BundleContext context) {
-    this(Optional.ofNullable(context.getProperty("stillpoint.data")).map(Path::of));
-  }
-
-  private LocalState(Optional<Path> dataFolder) {
-    file = dataFolder.map(StateFile::new).orElse(null);
+  public LocalState(@Reference ServerFolder folder) {
+    file = Optional.ofNullable(folder.path()).map(StateFile::new).orElse(null);
     try {
       sections.putAll(file == null ? Map.of() : file.read());
     } catch (IOException e) {
       markDamaged(e);
     }
-  }
-
-  /** Opens the state of a data folder outside the OSGi framework. */
-  public static LocalState in(Path dataFolder) {
-    return new LocalState(Optional.of(dataFolder));
-  }
-
-  /** Creates a state that has no file. */
-  public static LocalState inMemory() {
-    return new LocalState(Optional.empty());
   }
 
   /**

@@ -17,13 +17,23 @@ public final class ServerFolder {
     path = configured == null ? null : Path.of(configured);
   }
 
-  ServerFolder(@Nullable Path path) {
+  private ServerFolder(@Nullable Path path) {
     this.path = path;
+  }
+
+  /** Returns the folder of an engine outside the OSGi framework. */
+  public static ServerFolder at(Path path) {
+    return new ServerFolder(path);
   }
 
   /** Returns the folder of an embedded engine that keeps no files. */
   public static ServerFolder none() {
     return new ServerFolder((Path) null);
+  }
+
+  /** Returns a path in the data folder, or in the working directory if there is no data folder. */
+  public Path resolve(String relative) {
+    return path == null ? Path.of(".", relative) : path.resolve(relative);
   }
 
   /** Returns null for an embedded engine that has no data folder. */

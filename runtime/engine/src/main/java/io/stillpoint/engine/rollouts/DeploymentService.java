@@ -11,6 +11,7 @@ import io.stillpoint.engine.admin.DetachedTask;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import io.stillpoint.engine.deployment.signed.Revision;
@@ -31,7 +32,6 @@ import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.apache.felix.hc.api.ResultLog;
 import org.jspecify.annotations.Nullable;
-import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -89,7 +89,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
 
   @Activate
   public DeploymentService(
-      BundleContext context,
+      @Reference ServerFolder folder,
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
       @Reference ServerRegistry servers,
@@ -99,7 +99,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
     this.backends = backends;
     this.metadata = metadata;
     this.store = store;
-    JarRepository jars = JarRepository.of(context, metadata);
+    JarRepository jars = JarRepository.of(folder, metadata);
     reconciler =
         new Reconciler(
             backends.clock(), metadata, servers, store, local, jars, this::requireTarget);

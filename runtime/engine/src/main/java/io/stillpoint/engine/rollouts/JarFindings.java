@@ -6,11 +6,11 @@ import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.deployment.signed.DeploymentRecord;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import java.util.ArrayList;
 import java.util.List;
-import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -23,9 +23,11 @@ public final class JarFindings implements FindingSource {
 
   @Activate
   public JarFindings(
-      BundleContext context, @Reference Metadata metadata, @Reference DeploymentStore store) {
+      @Reference ServerFolder folder,
+      @Reference Metadata metadata,
+      @Reference DeploymentStore store) {
     this.store = store;
-    jars = JarRepository.of(context, metadata);
+    jars = JarRepository.of(folder, metadata);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
+import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.support.config.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,11 +18,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.osgi.framework.BundleContext;
 
 /**
  * Keeps the jars of plugins by digest: in parts in the metadata store, and whole in a local folder.
@@ -38,10 +37,8 @@ record JarRepository(Metadata metadata, Path folder) {
   private static final int PART_BYTES = 256 << 10;
   private static final int MAX_PARTS = 1_024;
 
-  static JarRepository of(BundleContext context, Metadata metadata) {
-    String data = Objects.toString(context.getProperty("stillpoint.data"), "stillpoint-data");
-    return new JarRepository(
-        metadata, Path.of(data, "data", "deployment", "jars").toAbsolutePath());
+  static JarRepository of(ServerFolder data, Metadata metadata) {
+    return new JarRepository(metadata, data.resolve("data/deployment/jars").toAbsolutePath());
   }
 
   /** Returns the digest of a declaration's jar, if it has one. */

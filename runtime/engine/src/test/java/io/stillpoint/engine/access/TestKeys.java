@@ -3,6 +3,7 @@ package io.stillpoint.engine.access;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.deployment.LocalState;
+import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.deployment.masterkey.KeyFolder;
 import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
@@ -30,7 +31,7 @@ public final class TestKeys {
   }
 
   static KeyRing ring(TestDeployment deployment, KeyFolder folder, StartOptions options) {
-    LocalState state = LocalState.in(folder.folder());
+    LocalState state = new LocalState(ServerFolder.at(folder.folder()));
     RecordSignatures signatures = signatures(deployment, folder);
     DeploymentStore records =
         new DeploymentStore(

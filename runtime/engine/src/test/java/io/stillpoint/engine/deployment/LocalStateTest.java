@@ -25,17 +25,17 @@ class LocalStateTest {
   @BeforeEach
   void saveRevocation() {
     file = folder.resolve("data/state.json");
-    state = LocalState.in(folder);
+    state = new LocalState(ServerFolder.at(folder));
     state.text("revoked").set(Optional.of("a\n\"b\""));
   }
 
   private String afterRestart(String section) {
-    return LocalState.in(folder).text(section).get().orElse("none");
+    return new LocalState(ServerFolder.at(folder)).text(section).get().orElse("none");
   }
 
   @Test
   void keepsSectionsInPrivateFile() throws IOException {
-    LocalState.in(folder).text("other").set(Optional.of("x"));
+    new LocalState(ServerFolder.at(folder)).text("other").set(Optional.of("x"));
 
     assertEquals("a\n\"b\"", afterRestart("revoked"));
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
@@ -59,7 +59,7 @@ class LocalStateTest {
 
     for (int length = 0; length < whole.length; length++) {
       Files.write(file, Arrays.copyOf(whole, length));
-      LocalState restarted = LocalState.in(folder);
+      LocalState restarted = new LocalState(ServerFolder.at(folder));
       assertEquals(length < synced, restarted.damage().isPresent(), length + " bytes");
       assertEquals(length >= synced, restarted.text("revoked").get().isPresent());
     }
@@ -68,10 +68,10 @@ class LocalStateTest {
   @Test
   void staysDamagedUntilDiscarded() throws IOException {
     Files.writeString(file, Files.readString(file).replace("revoked", "revokes"));
-    LocalState damaged = LocalState.in(folder);
+    LocalState damaged = new LocalState(ServerFolder.at(folder));
     damaged.text("later").set(Optional.of("x"));
     damaged.text("stamp").setWithoutSync(Optional.of("1"));
-    assertTrue(LocalState.in(folder).damage().isPresent());
+    assertTrue(new LocalState(ServerFolder.at(folder)).damage().isPresent());
 
     damaged.discardDamagedFile();
 

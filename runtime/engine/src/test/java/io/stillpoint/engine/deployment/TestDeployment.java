@@ -30,8 +30,8 @@ public final class TestDeployment {
   public final Inventory inventory;
 
   private TestDeployment(BackendDirectory backends, HomeName homeName, Path path) {
-    ServerFolder folder = new ServerFolder(path);
-    state = path == null ? LocalState.inMemory() : LocalState.in(path);
+    ServerFolder folder = path == null ? ServerFolder.none() : ServerFolder.at(path);
+    state = new LocalState(folder);
     databases = new KnownDatabases(state);
     homeLocator = new HomeLocator(backends, homeName, databases, folder);
     metadata = new Metadata(backends, homeName, homeLocator);

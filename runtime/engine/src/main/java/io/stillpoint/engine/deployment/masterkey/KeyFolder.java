@@ -3,6 +3,7 @@ package io.stillpoint.engine.deployment.masterkey;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
@@ -15,9 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -35,10 +34,8 @@ public final class KeyFolder {
   private final SettingsSource settings;
 
   @Activate
-  public KeyFolder(BundleContext context, @Reference SettingsSource settings) {
-    this(
-        Path.of(Objects.requireNonNullElse(context.getProperty("stillpoint.data"), "."), "keys"),
-        settings);
+  public KeyFolder(@Reference ServerFolder data, @Reference SettingsSource settings) {
+    this(data.resolve("keys"), settings);
   }
 
   private KeyFolder(Path folder, SettingsSource settings) {
