@@ -19,7 +19,10 @@ final class DeploymentMutants {
                 "leaves a restored deployment record in place",
                 ROLLBACK + "putsDescendantBackAfterRestart",
                 "OPS-22/descendant")
-            .edit(STORE, "rows.tryReplace(stored, own, signatures::sign)", "false"),
+            .edit(
+                STORE,
+                "rows.tryReplace(ancestor.stored(), copy.get().revision(), signatures::sign)",
+                "false"),
         Mutant.ofEngine(
                 "keeps its withdrawals from the other side of a fork",
                 ROLLBACK + "withdrawalsCrossForkBothWays",

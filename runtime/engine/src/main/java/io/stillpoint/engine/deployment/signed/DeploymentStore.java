@@ -164,14 +164,14 @@ public final class DeploymentStore {
    */
   private Stored catchUp() {
     Stored stored = rows.read();
-    Optional<Refusal> found = compare(stored);
+    Optional<Refusal> found = reconcile(stored);
     for (int attempt = 1; found.isPresent() && attempt < MAX_ATTEMPTS; attempt++) {
       Stored again = rows.read();
       if (again.row().equals(stored.row())) {
         break;
       }
       stored = again;
-      found = compare(stored);
+      found = reconcile(stored);
     }
     if (found.isPresent() && !found.map(Refusal::message).equals(refusal())) {
       report(found.get().message());
@@ -181,57 +181,70 @@ public final class DeploymentStore {
   }
 
   /** Lets the later of the row and the local copy prevail. Returns why the row does not. */
-  private Optional<Refusal> compare(Stored stored) {
+  private Optional<Refusal> reconcile(Stored stored) {
     remember(stored.withdrawn());
+    Verdict verdict = compare(stored);
+    if (verdict instanceof Verdict.Follow follow) {
+      accept(follow.revision());
+    } else if (verdict instanceof Verdict.ChangeDeployment change) {
+      changeCopy(local -> local.leavingDeployment().with(stored.withdrawn()));
+      accept(change.revision());
+    } else if (verdict instanceof Refusal refused) {
+      if (refused.cause() == Cause.OUTDATED) {
+        stored.revision().ifPresent(rows::deleteSignature);
+      } else if (refused.cause() == Cause.ANCESTOR) {
+        try {
+          replaceAncestor(refused);
+        } catch (StorageException | ServiceException e) {
+          String reason = refused.reason() + " Cannot replace it: " + e.getMessage();
+          return Optional.of(new Refusal(Cause.ANCESTOR, stored, reason));
+        }
+      }
+      return Optional.of(refused);
+    }
+    return Optional.empty();
+  }
+
+  /** Compares the row with the local copy, and changes neither. */
+  private Verdict compare(Stored stored) {
     Revision own = copy.get().revision();
     Revision found = stored.revision().orElse(null);
     if (found == null) {
-      return Optional.of(
-          new Refusal(
-              Cause.UNTRUSTED, stored, "It is damaged, or from a newer version of the server."));
+      return new Refusal(
+          Cause.DAMAGED, stored, "It is damaged, or from a newer version of the server.");
     } else if (found.equals(own)) {
-      accept(found);
-      return Optional.empty();
+      return new Verdict.Follow(found);
     } else if (own.follows(found) && !isFromOtherDeployment()) {
-      return Optional.of(overrule(stored, found));
+      return new Refusal(
+          own.descendsFrom(found) ? Cause.ANCESTOR : Cause.OUTDATED,
+          stored,
+          "Its revision %d is older than this server's %d: the database was restored or altered."
+              .formatted(found.number(), own.number()));
     }
     Optional<String> unsigned = stored.sensitive().flatMap(signatures::findProblem);
     if (unsigned.isPresent()) {
-      return Optional.of(new Refusal(Cause.UNTRUSTED, stored, unsigned.get()));
+      return new Refusal(Cause.UNSIGNED, stored, unsigned.get());
     } else if (isFromOtherDeployment() && !found.descendsFrom(own)) {
-      changeCopy(local -> local.leavingDeployment().with(stored.withdrawn()));
-    } else if (!found.follows(own)) {
-      return Optional.of(
-          new Refusal(
-              Cause.DIVERGED,
-              stored,
-              "It was changed after a restore that lost other changes, which this server has."));
+      return new Verdict.ChangeDeployment(found);
     }
-    accept(found);
-    return Optional.empty();
+    return found.follows(own)
+        ? new Verdict.Follow(found)
+        : new Refusal(
+            Cause.DIVERGED,
+            stored,
+            "It was changed after a restore that lost other changes, which this server has.");
   }
 
   /**
    * Puts the local copy back in place of an ancestor. The revision stays the same: a new one would
    * diverge from that of a server that knows still more.
    */
-  private Refusal overrule(Stored stored, Revision older) {
-    Revision own = copy.get().revision();
-    String reason =
-        "Its revision %d is older than this server's %d: the database was restored or altered."
-            .formatted(older.number(), own.number());
-    if (!own.descendsFrom(older)) {
-      // It is too old to tell an ancestor from a branch with changes of its own.
-      rows.deleteSignature(older);
-      return new Refusal(Cause.OUTDATED, stored, reason);
-    }
+  private void replaceAncestor(Refusal ancestor) {
     try {
-      if (rows.tryReplace(stored, own, signatures::sign)) {
-        report("This server has replaced the deployment record with its copy. " + reason);
+      if (rows.tryReplace(ancestor.stored(), copy.get().revision(), signatures::sign)) {
+        report(
+            "This server has replaced the deployment record with its copy. " + ancestor.reason());
       }
-      return new Refusal(Cause.OUTDATED, stored, reason);
-    } catch (StorageException | ServiceException e) {
-      return new Refusal(Cause.OUTDATED, stored, reason + " Cannot replace it: " + e.getMessage());
     } finally {
       repairs.incrementAndGet();
     }

@@ -5,11 +5,15 @@ package io.stillpoint.engine.deployment.signed;
  *
  * @param reason for people
  */
-record Refusal(Cause cause, RecordRows.Stored stored, String reason) {
+record Refusal(Cause cause, RecordRows.Stored stored, String reason) implements Verdict {
   enum Cause {
-    /** The row is damaged, or this server's master key has not signed it. */
-    UNTRUSTED,
-    /** The row is older than the server's copy, which has not replaced it. */
+    /** The row cannot be decoded. */
+    DAMAGED,
+    /** This server's master key has not signed the row. The reason includes the remedy. */
+    UNSIGNED,
+    /** The row is an ancestor of the server's copy, which may therefore replace it. */
+    ANCESTOR,
+    /** The row is too old to tell an ancestor from a branch with changes of its own. */
     OUTDATED,
     /** The row is genuine, but neither it nor the server's copy descends from the other. */
     DIVERGED
@@ -18,6 +22,6 @@ record Refusal(Cause cause, RecordRows.Stored stored, String reason) {
   String message() {
     return "The deployment record in the metadata store is refused, and this server keeps what it runs. "
         + reason
-        + (reason.endsWith(" recover.") ? "" : " Run recover.");
+        + (cause == Cause.UNSIGNED ? "" : " Run recover.");
   }
 }
