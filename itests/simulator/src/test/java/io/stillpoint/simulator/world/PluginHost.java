@@ -66,7 +66,7 @@ public final class PluginHost implements DeploymentTarget {
   }
 
   @Override
-  public Optional<String> withdrawal(Declaration applied) {
+  public Optional<String> failedUpdate(Declaration applied) {
     return Optional.empty();
   }
 

@@ -69,7 +69,7 @@ public interface DeploymentTarget {
   boolean hasApplied(Declaration declaration);
 
   /** Returns why this server has rolled a plugin back during its probation. */
-  Optional<String> withdrawal(Declaration applied);
+  Optional<String> failedUpdate(Declaration applied);
 
   /** Returns a digest of each setting in effect that should be the same on all servers, by key. */
   Map<String, String> settingDigests();

@@ -119,9 +119,9 @@ public final class CloneFindings implements FindingSource {
     UnconfirmedMove begun = new UnconfirmedMove(move.from(), move.stamp(), true);
     timelines.amendHome(move, home -> home.withMove(begun).disowning(disowned), deadline());
     // First under the old ID, while the signatures of the plugins and operators still hold.
-    declarations.withdraw(kept);
+    declarations.detach(kept);
     id.renew(deadline());
-    declarations.withdraw(kept);
+    declarations.detach(kept);
     requireAlone();
     timelines.amendHome(
         begun, home -> home.withMove(null).seen(home.history().withNewIdentity()), deadline());

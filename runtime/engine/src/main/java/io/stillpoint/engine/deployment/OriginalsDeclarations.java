@@ -10,5 +10,5 @@ public interface OriginalsDeclarations {
    *
    * @param keptInstances the instances that are the clone's own
    */
-  void withdraw(Set<String> keptInstances);
+  void detach(Set<String> keptInstances);
 }

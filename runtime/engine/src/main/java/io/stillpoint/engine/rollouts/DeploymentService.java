@@ -300,7 +300,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
     if (server != null) {
       for (Declaration declared : reconciler.declared()) {
         server
-            .withdrawal(declared)
+            .failedUpdate(declared)
             .map(
                 reason ->
                     "This server has withdrawn %s, which the deployment still declares: %s"

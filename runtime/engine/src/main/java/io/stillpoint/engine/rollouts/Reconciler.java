@@ -158,7 +158,7 @@ final class Reconciler {
     record.declared().keySet().forEach(key -> originals.set(originals.get().without(key)));
     turn.ifPresent(rollout -> takeTurn(record, rollout));
     for (Declaration applied : record.declaredFor(self).values()) {
-      target.get().withdrawal(applied).ifPresent(reason -> withdraw(applied, reason));
+      target.get().failedUpdate(applied).ifPresent(reason -> rollBackEverywhere(applied, reason));
     }
   }
 
@@ -266,7 +266,7 @@ final class Reconciler {
   }
 
   /** Takes a plugin off the other servers after this one has rolled it back. */
-  private void withdraw(Declaration plugin, String reason) {
+  private void rollBackEverywhere(Declaration plugin, String reason) {
     DeploymentRecord record =
         store.update(
             current ->

@@ -124,7 +124,7 @@ final class RolloutHandler implements JobHandler {
     if (receipt != null && receipt.outcome() == Receipt.Outcome.SUCCEEDED) {
       return passOn(rollout, remaining);
     }
-    // A withdrawal returns to a version that has worked, and whose jar is published.
+    // An automatic rollback returns to a version that has worked, and whose jar is published.
     boolean untried =
         rollout.servers().size() == 1
             && rollout.terms().occasion() != DeploymentTarget.Occasion.WITHDRAWAL;

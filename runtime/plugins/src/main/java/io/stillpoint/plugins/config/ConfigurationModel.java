@@ -103,7 +103,7 @@ public final class ConfigurationModel {
     return Optional.of(all.get(0));
   }
 
-  /** Leaves out a declaration of the home, without which the server could not even withdraw it. */
+  /** Leaves out a declaration of the home, without which the server could not even remove it. */
   private List<Definition> candidates(Subject subject) {
     boolean localHome =
         !subject.isSettings()

@@ -18,7 +18,7 @@ final class PluginIndex {
   private static final String DECLARED = "declared/";
   private static final String PINNED = "pinned/";
   private static final String PREVIOUS = "previous/";
-  private static final String WITHDRAWN = "withdrawn/";
+  private static final String FAILED_UPDATE = "withdrawn/";
   private static final String REASON = "reason/";
 
   private PluginIndex() {}
@@ -30,9 +30,9 @@ final class PluginIndex {
       index.setProperty(DECLARED + bundle, format(state.declared()));
       state.pinned().ifPresent(source -> index.setProperty(PINNED + bundle, format(source)));
       state.previous().ifPresent(source -> index.setProperty(PREVIOUS + bundle, format(source)));
-      if (state.withdrawal().isPresent()) {
-        index.setProperty(WITHDRAWN + bundle, state.withdrawal().get().sha256());
-        index.setProperty(REASON + bundle, state.withdrawal().get().reason());
+      if (state.failedUpdate().isPresent()) {
+        index.setProperty(FAILED_UPDATE + bundle, state.failedUpdate().get().sha256());
+        index.setProperty(REASON + bundle, state.failedUpdate().get().reason());
       }
     }
     StringWriter text = new StringWriter();
@@ -58,10 +58,10 @@ final class PluginIndex {
               parse(index, DECLARED + bundle).orElseThrow(DamagedException::new),
               parse(index, PINNED + bundle),
               parse(index, PREVIOUS + bundle),
-              Optional.ofNullable(index.getProperty(WITHDRAWN + bundle))
+              Optional.ofNullable(index.getProperty(FAILED_UPDATE + bundle))
                   .map(
                       jar ->
-                          new PluginState.Withdrawal(
+                          new PluginState.FailedUpdate(
                               jar, index.getProperty(REASON + bundle, "")))));
     }
     return states;

@@ -10,16 +10,16 @@ import java.util.stream.Stream;
  * @param declared the deployment's version, as this server last applied it
  * @param pinned the version that overrides every owner on this server
  * @param previous the version that the last update has replaced
- * @param withdrawal a declared jar that this server has rolled back, until the others follow
+ * @param failedUpdate a declared jar that this server has rolled back, until the others follow
  */
 public record PluginState(
     String bundle,
     Source declared,
     Optional<Source> pinned,
     Optional<Source> previous,
-    Optional<Withdrawal> withdrawal) {
+    Optional<FailedUpdate> failedUpdate) {
   /** The digest of a jar that failed soon after its update, and how it failed. */
-  public record Withdrawal(String sha256, String reason) {}
+  public record FailedUpdate(String sha256, String reason) {}
 
   /** Returns the state of a plugin that nothing has changed. */
   public static PluginState initial(String bundle) {
@@ -32,18 +32,18 @@ public record PluginState(
   }
 
   public PluginState withPin(Source source) {
-    return new PluginState(bundle, declared, Optional.of(source), previous, withdrawal);
+    return new PluginState(bundle, declared, Optional.of(source), previous, failedUpdate);
   }
 
   public PluginState withoutPin() {
-    return new PluginState(bundle, declared, Optional.empty(), previous, withdrawal);
+    return new PluginState(bundle, declared, Optional.empty(), previous, failedUpdate);
   }
 
   public PluginState withPrevious(Optional<Source> source) {
-    return new PluginState(bundle, declared, pinned, source, withdrawal);
+    return new PluginState(bundle, declared, pinned, source, failedUpdate);
   }
 
-  public PluginState withWithdrawal(Withdrawal failed) {
+  public PluginState withFailedUpdate(FailedUpdate failed) {
     return new PluginState(bundle, declared, pinned, previous, Optional.of(failed));
   }
 

@@ -76,9 +76,9 @@ final class AutomaticRollback {
     PluginState next;
     if (state.pinned().isEmpty() && state.declared() instanceof Source.Stored failed) {
       // Saved first, so that the other servers are told even if this one cannot return.
-      PluginState.Withdrawal withdrawal = new PluginState.Withdrawal(failed.sha256(), cause);
-      store.save(state.withWithdrawal(withdrawal));
-      next = state.withDeclared(previous).withWithdrawal(withdrawal);
+      PluginState.FailedUpdate failedUpdate = new PluginState.FailedUpdate(failed.sha256(), cause);
+      store.save(state.withFailedUpdate(failedUpdate));
+      next = state.withDeclared(previous).withFailedUpdate(failedUpdate);
     } else {
       // The server must not change an operator's file, so it overrides the file.
       next = state.withPin(previous);

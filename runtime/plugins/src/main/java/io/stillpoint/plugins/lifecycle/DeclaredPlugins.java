@@ -192,7 +192,7 @@ public final class DeclaredPlugins {
     PluginState state = store.stateOf(plugin.bundle());
     Source applied =
         state
-            .withdrawal()
+            .failedUpdate()
             .<Source>map(failed -> new Source.Stored(failed.sha256()))
             .orElse(state.declared());
     return !unfinished.contains(plugin.bundle())
@@ -203,12 +203,12 @@ public final class DeclaredPlugins {
         };
   }
 
-  public Optional<String> withdrawal(Plugin plugin) {
+  public Optional<String> failedUpdate(Plugin plugin) {
     return store
         .stateOf(plugin.bundle())
-        .withdrawal()
+        .failedUpdate()
         .filter(failed -> failed.sha256().equals(plugin.sha256()))
-        .map(PluginState.Withdrawal::reason);
+        .map(PluginState.FailedUpdate::reason);
   }
 
   private void requireNoFile(String bundle) throws RejectedJarException {

@@ -62,9 +62,9 @@ public final class ServerTarget implements DeploymentTarget {
   }
 
   @Override
-  public Optional<String> withdrawal(Declaration applied) {
+  public Optional<String> failedUpdate(Declaration applied) {
     return applied instanceof Plugin plugin
-        ? plugins.declared().withdrawal(plugin)
+        ? plugins.declared().failedUpdate(plugin)
         : Optional.empty();
   }
 

@@ -100,7 +100,7 @@ class StartupBundlesTest {
         declared
             .withPin(Source.ABSENT)
             .withPrevious(Optional.of(store.add(jar("3.jar", "acme", 3))))
-            .withWithdrawal(new PluginState.Withdrawal("abc", "It said:\nno=1"));
+            .withFailedUpdate(new PluginState.FailedUpdate("abc", "It said:\nno=1"));
     store.save(state);
     store.add(jar("4.jar", "acme", 4));
     store.deleteUnused();

@@ -27,7 +27,7 @@ public final class DetachedRecord implements OriginalsDeclarations {
   }
 
   @Override
-  public void withdraw(Set<String> keptInstances) {
+  public void detach(Set<String> keptInstances) {
     store.tryRead();
     store.restart(record -> detach(record, keptInstances));
   }
