@@ -87,7 +87,7 @@ final class Archiver implements TablePoller.Task {
     /** The table's log continues the archive. */
     INTACT,
     /** The log continues the checkpoint, but the store has a history that the database has lost. */
-    FORKED,
+    STORE_AHEAD,
     /** The log has a gap, or the store has nothing to continue. */
     BROKEN
   }
@@ -206,7 +206,7 @@ final class Archiver implements TablePoller.Task {
     return switch (continuity) {
       case INTACT ->
           advance(withPosition(state, seen, store, interrupted), seen, store, location, idle);
-      case FORKED -> start(seen, store, location, Optional.of(state.archive()));
+      case STORE_AHEAD -> start(seen, store, location, Optional.of(state.archive()));
       case BROKEN -> start(seen, store, location, Optional.empty());
     };
   }
@@ -281,11 +281,11 @@ final class Archiver implements TablePoller.Task {
     if (seen.checkpoint().nextChunk() > seen.head().next()) {
       return Continuity.BROKEN;
     }
-    return hasForked(archive, published) ? Continuity.FORKED : Continuity.INTACT;
+    return isStoreAhead(archive, published) ? Continuity.STORE_AHEAD : Continuity.INTACT;
   }
 
   /** A manifest is committed before it is published, so only a rollback puts the store ahead. */
-  private static boolean hasForked(Archive committed, Archive stored) {
+  private static boolean isStoreAhead(Archive committed, Archive stored) {
     return stored.version() > committed.version()
         || (stored.version() == committed.version() && !stored.cycles().equals(committed.cycles()));
   }

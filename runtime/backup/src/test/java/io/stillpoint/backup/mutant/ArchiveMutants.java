@@ -49,7 +49,7 @@ final class ArchiveMutants {
                 "continues an archive after a database restore",
                 ARCHIVE + "startsAnotherArchiveAfterDatabaseIsRestored",
                 "DDB-6/fork")
-            .edit("backup/continuous/Archiver.java", "hasForked(archive, published)", "false"),
+            .edit("backup/continuous/Archiver.java", "isStoreAhead(archive, published)", "false"),
         Mutant.ofEngine(
                 "archives from the head of the log after a rollback",
                 ARCHIVE + "restoresTimesBetweenRollbackAndNextPass",

@@ -376,7 +376,7 @@ public final class DeploymentStore {
   }
 
   /**
-   * Ends a fork with a child of the local copy and another revision.
+   * Ends a divergence with a child of the local copy and another revision.
    *
    * @param content computes the child's content from the local copy's
    */

@@ -50,7 +50,7 @@ public final class RecordFindings implements FindingSource {
     String problem = "The deployment record in the metadata store is refused. " + refusal.reason();
     Optional<Revision> stored = refusal.stored().revision();
     if (refusal.cause() == Refusal.Cause.DIVERGED) {
-      return ofFork(STORED, problem, stored.orElseThrow());
+      return ofDivergence(STORED, problem, stored.orElseThrow());
     }
     String effect =
         store.known().exists()
@@ -58,52 +58,52 @@ public final class RecordFindings implements FindingSource {
             : "Replaces it with an empty record, because this server has no copy. If another server has one, run recover there instead.";
     return new Finding(
         STORED,
-        problem + stored.map(other -> differences(forkWith(other))).orElse(""),
+        problem + stored.map(other -> differences(divergenceFrom(other))).orElse(""),
         List.of(
             new Remedy(
                 "overwrite", effect, Consent.CHOICE, () -> store.overwrite(refusal.stored()))));
   }
 
   private Finding ofSetAside(Revision other) {
-    return ofFork(
+    return ofDivergence(
         "record/" + other.id().substring(0, 8),
         "Another version of the deployment record, from the backup store or from this server's earlier deployment, is not in effect.",
         other);
   }
 
-  private Finding ofFork(String subject, String problem, Revision other) {
-    Fork fork = forkWith(other);
+  private Finding ofDivergence(String subject, String problem, Revision other) {
+    Divergence divergence = divergenceFrom(other);
     String both = "Keeps what either version has";
     List<Remedy> remedies = new ArrayList<>();
-    if (fork.onlyOther().isEmpty()) {
+    if (divergence.onlyOther().isEmpty()) {
       remedies.add(
           join(
               "merge",
               "Keeps this server's version, which has all that the other has",
               Consent.ROUTINE,
               other,
-              fork,
-              Fork::discardOther));
+              divergence,
+              Divergence::discardOther));
     } else {
-      if (fork.hasConflict()) {
+      if (divergence.hasConflict()) {
         remedies.add(
             join(
                 "prefer-own",
                 both + ", and this server's where they conflict",
                 Consent.CHOICE,
                 other,
-                fork,
-                Fork::preferOwn));
+                divergence,
+                Divergence::preferOwn));
         remedies.add(
             join(
                 "prefer-other",
                 both + ", and the other's where they conflict",
                 Consent.CHOICE,
                 other,
-                fork,
-                Fork::preferOther));
+                divergence,
+                Divergence::preferOther));
       } else {
-        remedies.add(join("merge", both, Consent.CHOICE, other, fork, Fork::preferOwn));
+        remedies.add(join("merge", both, Consent.CHOICE, other, divergence, Divergence::preferOwn));
       }
       remedies.add(
           join(
@@ -111,10 +111,10 @@ public final class RecordFindings implements FindingSource {
               "Gives up what only the other version has",
               Consent.CHOICE,
               other,
-              fork,
-              Fork::discardOther));
+              divergence,
+              Divergence::discardOther));
     }
-    return new Finding(subject, problem + differences(fork), remedies);
+    return new Finding(subject, problem + differences(divergence), remedies);
   }
 
   private Remedy join(
@@ -122,11 +122,11 @@ public final class RecordFindings implements FindingSource {
       String effect,
       Consent consent,
       Revision other,
-      Fork shown,
-      Function<Fork, DeploymentRecord> outcome) {
+      Divergence shown,
+      Function<Divergence, DeploymentRecord> outcome) {
     UnaryOperator<DeploymentRecord> content =
         own -> {
-          Fork current = new Fork(own, shown.other());
+          Divergence current = new Divergence(own, shown.other());
           if (!shown.onlyOther().containsAll(current.onlyOther())
               || (current.hasConflict() && !shown.hasConflict())) {
             throw new AdminException("The deployment record has changed. Run recover again.");
@@ -140,15 +140,15 @@ public final class RecordFindings implements FindingSource {
         () -> store.join(other, content));
   }
 
-  private Fork forkWith(Revision other) {
+  private Divergence divergenceFrom(Revision other) {
     LocalCopy local = store.localCopy();
-    return new Fork(local.content(), other.content().without(local.withdrawn()));
+    return new Divergence(local.content(), other.content().without(local.withdrawn()));
   }
 
-  private static String differences(Fork fork) {
+  private static String differences(Divergence divergence) {
     return Stream.concat(
-            fork.onlyOwn().stream().map(line -> "\nOnly in this server's version: " + line),
-            fork.onlyOther().stream().map(line -> "\nOnly in the other version: " + line))
+            divergence.onlyOwn().stream().map(line -> "\nOnly in this server's version: " + line),
+            divergence.onlyOther().stream().map(line -> "\nOnly in the other version: " + line))
         .collect(Collectors.joining());
   }
 }

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
  * Two versions of the record, and the ways to make one of them. Neither has anything that is
  * withdrawn.
  */
-record Fork(DeploymentRecord own, DeploymentRecord other) {
+record Divergence(DeploymentRecord own, DeploymentRecord other) {
   List<String> onlyOwn() {
     return difference(own, other);
   }
