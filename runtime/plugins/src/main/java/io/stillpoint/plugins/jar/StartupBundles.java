@@ -72,7 +72,9 @@ public final class StartupBundles {
       String bundle = plugin.getKey();
       try {
         Source source =
-            new Claims(store.stateOf(bundle), plugin.getValue()).withoutCopiesOfDeclared().source();
+            new PluginOwners(store.stateOf(bundle), plugin.getValue())
+                .withoutCopiesOfDeclared()
+                .source();
         if (source instanceof Source.Stored stored) {
           replacements.put(
               bundle, Optional.of(verified(store.read(bundle, stored, TrustPolicy.read(etc)))));

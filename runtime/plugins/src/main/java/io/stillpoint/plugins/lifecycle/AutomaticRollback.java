@@ -5,7 +5,7 @@ import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundles;
 import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.PluginChange;
-import io.stillpoint.plugins.jar.Claims;
+import io.stillpoint.plugins.jar.PluginOwners;
 import io.stillpoint.plugins.jar.PluginState;
 import io.stillpoint.plugins.jar.PluginStore;
 import io.stillpoint.plugins.jar.RejectedJarException;
@@ -84,7 +84,8 @@ final class AutomaticRollback {
       next = state.withPin(previous);
     }
     // No file has a say: one that has appeared since the update must not prevent the return.
-    PluginChange change = plugins.apply(plugins.plan(new Claims(next, List.of()), Consent.NONE));
+    PluginChange change =
+        plugins.apply(plugins.plan(new PluginOwners(next, List.of()), Consent.NONE));
     // An operator who reacts to the same fault must not bring the bad version back.
     store.save(next.withPrevious(Optional.empty()));
     return change.withNote(cause);

@@ -8,8 +8,8 @@ import io.stillpoint.engine.admin.DeploymentTarget.Terms;
 import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.PluginOwner;
-import io.stillpoint.plugins.jar.Claims;
 import io.stillpoint.plugins.jar.PluginJar;
+import io.stillpoint.plugins.jar.PluginOwners;
 import io.stillpoint.plugins.jar.PluginState;
 import io.stillpoint.plugins.jar.PluginStore;
 import io.stillpoint.plugins.jar.RejectedJarException;
@@ -141,15 +141,15 @@ public final class DeclaredPlugins {
       requireNoFile(bundle);
     }
     PluginState next = store.stateOf(bundle).withDeclared(sourceOf(plugin, file));
-    Claims claims = deployed.claims(next).withoutCopiesOfDeclared();
-    if (claims.owner() == PluginOwner.FILE) {
+    PluginOwners owners = deployed.owners(next).withoutCopiesOfDeclared();
+    if (owners.effective() == PluginOwner.FILE) {
       return plugins.saveOnly(next);
-    } else if (claims.owner() == PluginOwner.PIN) {
+    } else if (owners.effective() == PluginOwner.PIN) {
       requireNoUpgradeBehindPin(next, terms);
       return plugins.saveOnly(next).withNote(LocalPins.describe(bundle));
     }
     PluginSwitch.Plan plan =
-        plugins.plan(claims, new Consent(terms.discard(), terms.schemaUpgrade()));
+        plugins.plan(owners, new Consent(terms.discard(), terms.schemaUpgrade()));
     // If a return were on probation too, a database that hangs would make the servers alternate.
     return terms.occasion() == Occasion.CHANGE
         ? plugins.applyOnProbation(plan)
@@ -212,7 +212,7 @@ public final class DeclaredPlugins {
   }
 
   private void requireNoFile(String bundle) throws RejectedJarException {
-    deployed.claims(store.stateOf(bundle)).requireNoFile();
+    deployed.owners(store.stateOf(bundle)).requireNoFile();
   }
 
   private static Plugin declarationOf(PluginJar jar) {

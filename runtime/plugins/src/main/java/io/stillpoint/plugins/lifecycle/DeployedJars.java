@@ -1,9 +1,9 @@
 package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.plugins.jar.Claims;
 import io.stillpoint.plugins.jar.DeployFolder;
 import io.stillpoint.plugins.jar.PluginJar;
+import io.stillpoint.plugins.jar.PluginOwners;
 import io.stillpoint.plugins.jar.PluginState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,9 +46,9 @@ final class DeployedJars {
     return List.copyOf(known.values());
   }
 
-  /** Returns the claims on a plugin if it had the given state. */
-  Claims claims(PluginState state) {
-    return new Claims(
+  /** Returns the owners of a plugin if it had the given state. */
+  PluginOwners owners(PluginState state) {
+    return new PluginOwners(
         state,
         scan().stream()
             .filter(jar -> jar.bundle().equals(Optional.of(state.bundle())))

@@ -5,8 +5,8 @@ import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.PluginOwner;
-import io.stillpoint.plugins.jar.Claims;
 import io.stillpoint.plugins.jar.JarVerifier;
+import io.stillpoint.plugins.jar.PluginOwners;
 import io.stillpoint.plugins.jar.PluginStore;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.server.audit.Actor;
@@ -73,10 +73,10 @@ final class FilePlugins implements DeployWatcher.Deployer {
   private Optional<PluginChange> change(Optional<String> bundle, List<Path> files)
       throws RejectedJarException, BundleException, InterruptedException, IOException {
     if (bundle.isPresent() && !isPartOfServer(bundle.get())) {
-      Claims claims = new Claims(store.stateOf(bundle.get()), files);
-      claims.requireOneOwner();
-      if (claims.owner() != PluginOwner.PIN) {
-        PluginSwitch.Plan plan = plugins.plan(claims, Consent.NONE);
+      PluginOwners owners = new PluginOwners(store.stateOf(bundle.get()), files);
+      owners.requireOneOwner();
+      if (owners.effective() != PluginOwner.PIN) {
+        PluginSwitch.Plan plan = plugins.plan(owners, Consent.NONE);
         PluginChange change = plugins.applyOnProbation(plan);
         return plan.changesBundle() ? Optional.of(change) : Optional.empty();
       }
@@ -98,11 +98,11 @@ final class FilePlugins implements DeployWatcher.Deployer {
     return runner.change(
         "Update " + bundle,
         () -> {
-          Claims claims = deployed.claims(store.stateOf(bundle));
-          if (claims.owner() == PluginOwner.PIN) {
+          PluginOwners owners = deployed.owners(store.stateOf(bundle));
+          if (owners.effective() == PluginOwner.PIN) {
             throw new RejectedJarException(LocalPins.describe(bundle));
           }
-          PluginSwitch.Plan plan = plugins.plan(claims, consent);
+          PluginSwitch.Plan plan = plugins.plan(owners, consent);
           if (plan.bundle() instanceof BundlePlan.Keep keep) {
             throw new RejectedJarException(
                 keep.jar().title() + " is already installed with identical content.");

@@ -78,7 +78,7 @@ public final class LocalPins {
           if (state.pinned().isEmpty()) {
             throw new RejectedJarException(bundle + " is not pinned on this server.");
           }
-          return plugins.apply(plugins.plan(deployed.claims(state.withoutPin()), consent));
+          return plugins.apply(plugins.plan(deployed.owners(state.withoutPin()), consent));
         });
   }
 
@@ -99,6 +99,6 @@ public final class LocalPins {
 
   private PluginSwitch.Plan planPin(String bundle, Source source, Consent consent)
       throws RejectedJarException, IOException {
-    return plugins.plan(deployed.claims(store.stateOf(bundle).withPin(source)), consent);
+    return plugins.plan(deployed.owners(store.stateOf(bundle).withPin(source)), consent);
   }
 }

@@ -14,9 +14,9 @@ import io.stillpoint.plugins.PluginSummary;
 import io.stillpoint.plugins.Plugins;
 import io.stillpoint.plugins.RejectedFile;
 import io.stillpoint.plugins.TrustMode;
-import io.stillpoint.plugins.jar.Claims;
 import io.stillpoint.plugins.jar.JarSigners;
 import io.stillpoint.plugins.jar.PluginJar;
+import io.stillpoint.plugins.jar.PluginOwners;
 import io.stillpoint.plugins.jar.PluginState;
 import io.stillpoint.plugins.jar.PluginStore;
 import io.stillpoint.plugins.jar.RejectedJarException;
@@ -202,15 +202,15 @@ public final class PluginManager implements Plugins {
 
   private PluginSummary summarize(BackendBundle backend) {
     Bundle bundle = backend.bundle();
-    Claims claims = deployed.claims(store.stateOf(bundle.getSymbolicName()));
+    PluginOwners owners = deployed.owners(store.stateOf(bundle.getSymbolicName()));
     return new PluginSummary(
         backend.backend(),
         bundle.getSymbolicName(),
         bundle.getVersion().toString(),
         backend.schema(),
         Optional.of(backend.state()),
-        Optional.of(claims.owner()),
-        claims.files().stream().map(file -> "deploy/" + file.getFileName()).toList(),
+        Optional.of(owners.effective()),
+        owners.files().stream().map(file -> "deploy/" + file.getFileName()).toList(),
         signers.of(bundle));
   }
 
@@ -235,7 +235,7 @@ public final class PluginManager implements Plugins {
     return state.pinned().orElse(state.declared()) instanceof Source.Stored
         && journal.idleAfter().isPresent()
         && bundles.find(state.bundle()).isEmpty()
-        && deployed.claims(state).files().isEmpty();
+        && deployed.owners(state).files().isEmpty();
   }
 
   @Override

@@ -4,8 +4,8 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.PluginActivity.Step;
 import io.stillpoint.plugins.PluginChange;
-import io.stillpoint.plugins.jar.Claims;
 import io.stillpoint.plugins.jar.PluginJar;
+import io.stillpoint.plugins.jar.PluginOwners;
 import io.stillpoint.plugins.jar.PluginState;
 import io.stillpoint.plugins.jar.PluginStore;
 import io.stillpoint.plugins.jar.RejectedJarException;
@@ -55,7 +55,7 @@ final class PluginSwitch {
     }
   }
 
-  Plan plan(Claims wanted, Consent consent) throws RejectedJarException, IOException {
+  Plan plan(PluginOwners wanted, Consent consent) throws RejectedJarException, IOException {
     String bundle = wanted.state().bundle();
     Optional<PluginJar> jar = read(bundle, wanted.source());
     if (jar.isEmpty()) {

@@ -13,9 +13,11 @@ import java.util.List;
  *
  * @param files the jars in {@code deploy/} that contain the bundle
  */
-public record Claims(PluginState state, List<Path> files) {
-  /** Returns the owner. A deployment that has uninstalled a plugin leaves it to a file. */
-  public PluginOwner owner() {
+public record PluginOwners(PluginState state, List<Path> files) {
+  /**
+   * Returns the owner that decides. A deployment that has uninstalled a plugin leaves it to a file.
+   */
+  public PluginOwner effective() {
     if (state.pinned().isPresent()) {
       return PluginOwner.PIN;
     } else if (!files.isEmpty() && !(state.declared() instanceof Source.Stored)) {
@@ -66,7 +68,7 @@ public record Claims(PluginState state, List<Path> files) {
    * Disregards files that equal the declared jar. A new server needs such a file to reach a home
    * instance whose backend is not shipped.
    */
-  public Claims withoutCopiesOfDeclared() throws IOException {
+  public PluginOwners withoutCopiesOfDeclared() throws IOException {
     List<Path> others = new ArrayList<>();
     for (Path file : files) {
       if (!(state.declared() instanceof Source.Stored declared
@@ -74,7 +76,7 @@ public record Claims(PluginState state, List<Path> files) {
         others.add(file);
       }
     }
-    return new Claims(state, others);
+    return new PluginOwners(state, others);
   }
 
   private String fileName(int index) {
