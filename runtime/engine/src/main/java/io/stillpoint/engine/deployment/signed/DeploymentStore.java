@@ -351,7 +351,7 @@ public final class DeploymentStore {
    * Replaces the stored record, even a refused one, with a changed local copy, after the deployment
    * has got a new ID. Signs with this server's master key, whichever has signed before.
    */
-  public synchronized void restart(UnaryOperator<DeploymentRecord> change) {
+  public synchronized void replaceAfterDetaching(UnaryOperator<DeploymentRecord> change) {
     Stored stored = rows.read();
     if (stored.row().isPresent() || known.exists()) {
       remember(stored.withdrawn());
@@ -380,7 +380,7 @@ public final class DeploymentStore {
    *
    * @param content computes the child's content from the local copy's
    */
-  synchronized void join(Revision other, UnaryOperator<DeploymentRecord> content) {
+  synchronized void merge(Revision other, UnaryOperator<DeploymentRecord> content) {
     Stored stored = catchUp();
     if (!stored.revision().equals(Optional.of(other))) {
       requireAccepted();
@@ -395,14 +395,14 @@ public final class DeploymentStore {
   }
 
   /** Takes in another server's genuine copy of this deployment's record. */
-  synchronized void consider(LocalCopy witness) {
+  synchronized void consider(LocalCopy other) {
     catchUp();
-    remember(witness.withdrawn());
-    if (witness.revision().descendsFrom(copy.get().revision())) {
-      accept(witness.revision());
+    remember(other.withdrawn());
+    if (other.revision().descendsFrom(copy.get().revision())) {
+      accept(other.revision());
     }
     Revision own = copy.get().revision();
-    Stream.concat(Stream.of(witness.revision()), witness.setAside().stream())
+    Stream.concat(Stream.of(other.revision()), other.setAside().stream())
         .filter(offered -> !offered.equals(own) && !own.follows(offered))
         .forEach(diverged -> changeCopy(local -> local.settingAside(diverged)));
     refresh();

@@ -29,7 +29,7 @@ public final class DetachedRecord implements OriginalsDeclarations {
   @Override
   public void detach(Set<String> keptInstances) {
     store.tryRead();
-    store.restart(record -> detach(record, keptInstances));
+    store.replaceAfterDetaching(record -> detach(record, keptInstances));
   }
 
   /** Also drops the rollouts, because the active one could still declare an instance. */

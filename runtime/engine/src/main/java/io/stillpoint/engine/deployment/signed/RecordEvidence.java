@@ -84,8 +84,8 @@ public final class RecordEvidence {
    */
   public void offer(String text) {
     verify(text, keys::hasSigned)
-        .filter(witness -> !witness.equals(store.localCopy()))
-        .filter(witness -> witness.deployment().equals(store.deploymentId()))
+        .filter(offered -> !offered.equals(store.localCopy()))
+        .filter(offered -> offered.deployment().equals(store.deploymentId()))
         .ifPresent(store::consider);
   }
 

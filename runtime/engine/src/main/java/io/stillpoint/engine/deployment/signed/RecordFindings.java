@@ -77,7 +77,7 @@ public final class RecordFindings implements FindingSource {
     List<Remedy> remedies = new ArrayList<>();
     if (divergence.onlyOther().isEmpty()) {
       remedies.add(
-          join(
+          merge(
               "merge",
               "Keeps this server's version, which has all that the other has",
               Consent.ROUTINE,
@@ -87,7 +87,7 @@ public final class RecordFindings implements FindingSource {
     } else {
       if (divergence.hasConflict()) {
         remedies.add(
-            join(
+            merge(
                 "prefer-own",
                 both + ", and this server's where they conflict",
                 Consent.CHOICE,
@@ -95,7 +95,7 @@ public final class RecordFindings implements FindingSource {
                 divergence,
                 Divergence::preferOwn));
         remedies.add(
-            join(
+            merge(
                 "prefer-other",
                 both + ", and the other's where they conflict",
                 Consent.CHOICE,
@@ -103,10 +103,11 @@ public final class RecordFindings implements FindingSource {
                 divergence,
                 Divergence::preferOther));
       } else {
-        remedies.add(join("merge", both, Consent.CHOICE, other, divergence, Divergence::preferOwn));
+        remedies.add(
+            merge("merge", both, Consent.CHOICE, other, divergence, Divergence::preferOwn));
       }
       remedies.add(
-          join(
+          merge(
               "discard-other",
               "Gives up what only the other version has",
               Consent.CHOICE,
@@ -117,7 +118,7 @@ public final class RecordFindings implements FindingSource {
     return new Finding(subject, problem + differences(divergence), remedies);
   }
 
-  private Remedy join(
+  private Remedy merge(
       String name,
       String effect,
       Consent consent,
@@ -137,7 +138,7 @@ public final class RecordFindings implements FindingSource {
         name,
         "%s. Ends any rollout. The other version is %s.".formatted(effect, other.id()),
         consent,
-        () -> store.join(other, content));
+        () -> store.merge(other, content));
   }
 
   private Divergence divergenceFrom(Revision other) {
