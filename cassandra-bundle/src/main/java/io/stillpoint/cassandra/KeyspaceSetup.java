@@ -41,7 +41,7 @@ record KeyspaceSetup(Database database, Settings settings) {
         "SELECT id FROM system_schema.tables WHERE keyspace_name = '%s' AND table_name = 'catalog'"
             .formatted(database.keyspace());
     if (creationRefusal.isPresent() && query(catalog, null, deadline) == null) {
-      throw new UnsupportedException(creationRefusal.get().raise());
+      throw new UnsupportedException(creationRefusal.get().recordEmptyDatabase());
     }
     Schema.requireReadable(database, deadline);
     prepareKeyspace(deadline);

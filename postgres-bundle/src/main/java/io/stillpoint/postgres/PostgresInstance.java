@@ -146,7 +146,7 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
             && (settings.catalog() == null
                 || Database.isInitialized(
                     settings.instance(), settings.catalog(), catalogPrimary)))) {
-      throw new DatabaseException(refusal.get().raise(), false, null);
+      throw new DatabaseException(refusal.get().recordEmptyDatabase(), false, null);
     }
     EpochMark mark = settings.epochMark();
     if (settings.catalog() == null) {

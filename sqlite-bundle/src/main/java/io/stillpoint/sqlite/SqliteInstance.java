@@ -158,14 +158,14 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
     Optional<CreationRefusal> refusal = creationRefusal();
     if (refusal.isPresent() && (file == null || file.isEmpty())) {
       if (file != null) {
-        file.requireNeverUsed(refusal.get().raise());
+        file.requireNeverUsed(refusal.get().recordEmptyDatabase());
       }
       String rescue =
           Optional.ofNullable(file)
               .flatMap(DatabaseFile::rescued)
               .map(saved -> "The database was lost, but a server saved its data in " + saved + ". ")
               .orElse("");
-      throw new DatabaseException(rescue + refusal.get().raise(), false, null);
+      throw new DatabaseException(rescue + refusal.get().recordEmptyDatabase(), false, null);
     }
     Database database =
         Database.open(

@@ -83,7 +83,7 @@ public final class DatabaseMonitor {
                 requireReplicaSet(hello);
               }
               if (creationRefusal.isPresent() && !hasLayout(document(), call.deadline())) {
-                throw new UnsupportedException(creationRefusal.get().raise());
+                throw new UnsupportedException(creationRefusal.get().recordEmptyDatabase());
               }
               requireLayout(call.deadline());
               return historyWindow(call.deadline());

@@ -7,5 +7,5 @@ public interface CreationRefusal {
    * Records that the database is indeed empty, so that {@code recover} offers to start over.
    * Returns the reason with which the session must now fail.
    */
-  String raise();
+  String recordEmptyDatabase();
 }
