@@ -11,7 +11,6 @@ import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.Backends;
 import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.Finding.Area;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.admin.Permission;
@@ -41,14 +40,14 @@ class RecoverCommandTest {
           TestShell.stub(Backends.class, Map.of("list", instances)),
           TestShell.noBundles());
 
-  private void find(Area area, String subject, Consent consent) {
+  private void find(Area area, String subject, Remedy.Kind kind) {
     find(
         area,
         subject,
         new Remedy(
             "fix",
             "Fixes it.",
-            consent,
+            kind,
             () -> {
               applied.add(subject);
               sections.remove(subject);
@@ -79,7 +78,7 @@ class RecoverCommandTest {
 
   @Test
   void showsPlanWithoutApplyingIt() {
-    find(Area.TABLES, "table/Music", Consent.ROUTINE);
+    find(Area.TABLES, "table/Music", Remedy.Kind.ROUTINE);
     shell.assertPrints("recover", "table/Music: Broken.\n Planned (fix): Fixes it.");
     shell.assertPrints("recover --json", "\"consent\":\"ROUTINE\",\"selected\":true");
     assertEquals(List.of(), applied);
@@ -87,8 +86,8 @@ class RecoverCommandTest {
 
   @Test
   void appliesConfirmedPlanOnceInOrderOfAreas() {
-    find(Area.BACKUP_STORE, "backups", Consent.ROUTINE);
-    find(Area.INSTANCES, "instance/main", Consent.ROUTINE);
+    find(Area.BACKUP_STORE, "backups", Remedy.Kind.ROUTINE);
+    find(Area.INSTANCES, "instance/main", Remedy.Kind.ROUTINE);
     String command = firstPrintedCommand();
     shell.assertPrints(command, "Applied (fix): Fixes it.\n\nNothing needs recovery.");
     shell.run(command);
@@ -97,28 +96,28 @@ class RecoverCommandTest {
 
   @Test
   void refusesCodeOnceAnEffectHasChanged() {
-    find(Area.TABLES, "table/Music", Consent.ROUTINE);
+    find(Area.TABLES, "table/Music", Remedy.Kind.ROUTINE);
     String command = firstPrintedCommand();
     find(
         Area.TABLES,
         "table/Music",
-        new Remedy("fix", "Does more.", Consent.ROUTINE, () -> applied.add("more")));
+        new Remedy("fix", "Does more.", Remedy.Kind.ROUTINE, () -> applied.add("more")));
     assertTrue(shell.assertFails(command).output().contains("Does more."));
     assertEquals(List.of(), applied);
   }
 
   @Test
   void leavesChoicesToOperatorAndFails() {
-    find(Area.TABLES, "table/Music", Consent.ROUTINE);
-    find(Area.TABLES, "table/Songs", Consent.CHOICE);
+    find(Area.TABLES, "table/Music", Remedy.Kind.ROUTINE);
+    find(Area.TABLES, "table/Songs", Remedy.Kind.CHOICE);
     assertTrue(shell.assertFails("recover --yes").output().contains("--choose table/Songs=fix"));
     assertEquals(List.of("table/Music"), applied);
   }
 
   @Test
   void appliesNothingUnlessDiscardingWritesIsAllowed() {
-    find(Area.INSTANCES, "instance/main", Consent.ROUTINE);
-    find(Area.TABLES, "table/Music", Consent.DISCARDS_WRITES);
+    find(Area.INSTANCES, "instance/main", Remedy.Kind.ROUTINE);
+    find(Area.TABLES, "table/Music", Remedy.Kind.DISCARDS_WRITES);
     String command = firstPrintedCommand();
     shell.assertFails(command.replace(" --discard-writes", ""));
     assertEquals(List.of(), applied);
@@ -128,7 +127,7 @@ class RecoverCommandTest {
 
   @Test
   void appliesNothingAfterMistypedChoice() {
-    find(Area.TABLES, "table/Music", Consent.ROUTINE);
+    find(Area.TABLES, "table/Music", Remedy.Kind.ROUTINE);
     shell.assertFails("recover --yes --choose table/music=skip");
     shell.assertFails("recover --yes --choose table/Music=skp");
     assertEquals(List.of(), applied);
@@ -142,11 +141,11 @@ class RecoverCommandTest {
         new Remedy(
             "fix",
             "Fails.",
-            Consent.ROUTINE,
+            Remedy.Kind.ROUTINE,
             () -> {
               throw new AdminException("Read-only.");
             }));
-    find(Area.TABLES, "table/Music", Consent.ROUTINE);
+    find(Area.TABLES, "table/Music", Remedy.Kind.ROUTINE);
     assertEquals(
         "Recovery stopped at instance/main: Read-only.",
         shell.assertFails("recover --yes").getMessage());
@@ -163,8 +162,8 @@ class RecoverCommandTest {
         new Remedy(
             "fix",
             "Serves it.",
-            Consent.ROUTINE,
-            () -> find(Area.TABLES, "table/Music", Consent.ROUTINE)));
+            Remedy.Kind.ROUTINE,
+            () -> find(Area.TABLES, "table/Music", Remedy.Kind.ROUTINE)));
     assertTrue(shell.assertFails("recover --yes").output().contains("table/Music: Broken."));
     assertEquals(List.of(), applied);
   }
@@ -200,7 +199,7 @@ class RecoverCommandTest {
   @Test
   @Tag("OPS-20")
   void letsViewerSeePlanAndAdministratorApplyIt() {
-    find(Area.TABLES, "table/Music", Consent.ROUTINE);
+    find(Area.TABLES, "table/Music", Remedy.Kind.ROUTINE);
     assertTrue(runRemotely(Set.of(Permission.VIEW)).contains("table/Music"));
     assertThrows(CommandException.class, () -> runRemotely(Set.of(Permission.VIEW), "--yes"));
     assertEquals(List.of(), applied);
@@ -212,7 +211,7 @@ class RecoverCommandTest {
   @Tag("OPS-20")
   void signsNothingForRemoteOperator() {
     for (Area area : List.of(Area.DECLARATIONS, Area.KEYS)) {
-      find(area, "record", Consent.ROUTINE);
+      find(area, "record", Remedy.Kind.ROUTINE);
       assertThrows(
           CommandException.class, () -> runRemotely(Set.of(Permission.ADMINISTER), "--yes"));
     }
@@ -221,14 +220,14 @@ class RecoverCommandTest {
 
   @Test
   void defusesSubjectOfForgedRecord() {
-    find(Area.KEYS, "signature/\033[2K;reboot", Consent.CHOICE);
+    find(Area.KEYS, "signature/\033[2K;reboot", Remedy.Kind.CHOICE);
     shell.assertPrints("recover", "--choose 'signature/?[2K;reboot=fix'");
   }
 
   @Test
   @Tag("OPS-23")
   void letsNoRemoteOperatorTakeOverFromOriginal() {
-    find(Area.INSTANCES, "deployment/clone", Consent.CHOICE);
+    find(Area.INSTANCES, "deployment/clone", Remedy.Kind.CHOICE);
 
     assertThrows(
         CommandException.class,

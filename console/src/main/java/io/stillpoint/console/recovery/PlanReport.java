@@ -4,7 +4,6 @@ import io.stillpoint.console.backend.Instances;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.Finding;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.RecoveryPlan;
 import io.stillpoint.engine.admin.RecoveryPlan.Step;
@@ -36,7 +35,7 @@ public record PlanReport(
    * @param command applies the plan with this remedy selected
    */
   public record Offer(
-      String name, String effect, Consent consent, boolean selected, String command) {}
+      String name, String effect, Remedy.Kind consent, boolean selected, String command) {}
 
   /** Describes a plan with an operator's choices, as in {@link RecoveryPlan#steps}. */
   public static PlanReport of(
@@ -58,7 +57,7 @@ public record PlanReport(
             new Offer(
                 remedy.name(),
                 remedy.effect(),
-                remedy.consent(),
+                remedy.kind(),
                 selected,
                 selected ? command : command(plan, extended)));
       }
@@ -93,7 +92,7 @@ public record PlanReport(
     List<Step> steps = plan.steps(choices);
     StringJoiner words = new StringJoiner(" ").add("recover");
     choices.forEach((subject, remedy) -> words.add("--choose").add(quote(subject + "=" + remedy)));
-    if (steps.stream().anyMatch(step -> step.remedy().consent() == Consent.DISCARDS_WRITES)) {
+    if (steps.stream().anyMatch(step -> step.remedy().kind() == Remedy.Kind.DISCARDS_WRITES)) {
       words.add("--discard-writes");
     }
     return words.add("--confirm").add(RecoveryPlan.code(steps)).toString();
@@ -130,7 +129,8 @@ public record PlanReport(
             .add(finding.subject() + ": " + finding.problem().replace("\n", "\n  "));
     for (Offer offer : finding.remedies()) {
       String name =
-          offer.name() + (offer.consent() == Consent.DISCARDS_WRITES ? ", discards writes" : "");
+          offer.name()
+              + (offer.consent() == Remedy.Kind.DISCARDS_WRITES ? ", discards writes" : "");
       lines.add(
           "  %s (%s): %s".formatted(offer.selected() ? "Planned" : "Choice", name, offer.effect()));
       if (!offer.selected()) {

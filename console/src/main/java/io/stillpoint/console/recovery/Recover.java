@@ -12,7 +12,6 @@ import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.Finding.Area;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.engine.admin.RecoveryPlan;
@@ -119,7 +118,7 @@ public final class Recover extends ShellCommand {
           renderPlan(), "Nothing was applied, because the code is not that of the current plan.");
     }
     for (Step step : steps) {
-      if (step.remedy().consent() == Consent.DISCARDS_WRITES && !discardWrites) {
+      if (step.remedy().kind() == Remedy.Kind.DISCARDS_WRITES && !discardWrites) {
         throw CommandException.failed(
             "Nothing was applied: %s=%s may give up acknowledged writes. Add --discard-writes to allow that."
                 .formatted(step.subject(), step.remedy().name()));
@@ -188,6 +187,6 @@ public final class Recover extends ShellCommand {
   /** A choice can also take over the databases, functions or backup store of a clone's original. */
   private static boolean needsShell(Step step) {
     return LOCAL_AREAS.contains(step.area())
-        || (step.area() != Area.TABLES && step.remedy().consent() != Consent.ROUTINE);
+        || (step.area() != Area.TABLES && step.remedy().kind() != Remedy.Kind.ROUTINE);
   }
 }

@@ -3,7 +3,6 @@ package io.stillpoint.migration;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.Finding.Area;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -77,12 +76,12 @@ public final class MigrationFindings implements FindingSource {
             new Remedy(
                 "keep",
                 "Leaves the table read-only until migration:finish; see migration:status.",
-                Consent.ROUTINE,
+                Remedy.Kind.ROUTINE,
                 () -> {}),
             new Remedy(
                 "finish",
                 "Makes the table writable at once, without the changes that it has not received from its source.",
-                Consent.DISCARDS_WRITES,
+                Remedy.Kind.DISCARDS_WRITES,
                 () -> migrations.forceFinish(table.account(), table.name()))));
   }
 }

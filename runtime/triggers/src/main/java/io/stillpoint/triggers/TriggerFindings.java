@@ -2,7 +2,6 @@ package io.stillpoint.triggers;
 
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Finding;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.changelog.Bookmark;
@@ -80,7 +79,7 @@ public final class TriggerFindings implements FindingSource {
               "Replaces it with a trigger that begins with the oldest record of the table's stream "
                   + next.label()
                   + ".",
-              Consent.CHOICE,
+              Remedy.Kind.CHOICE,
               () -> catalog.add(next, List.of(trigger.id()))));
     } catch (AdminException | ServiceException e) {
       problem += " It cannot be created again now: " + e.getMessage();
@@ -114,7 +113,7 @@ public final class TriggerFindings implements FindingSource {
         new Remedy(
             "skip-gap",
             "Continues with the oldest record. The function never gets the expired ones.",
-            Consent.CHOICE,
+            Remedy.Kind.CHOICE,
             () -> {
               gaps.forEach(settled::addGap);
               status.rollbacks().forEach(settled::addRollback);
@@ -133,13 +132,14 @@ public final class TriggerFindings implements FindingSource {
         new Remedy(
             "acknowledge",
             "Ends the warning. Check what the function maintains yourself.",
-            Consent.ROUTINE,
+            Remedy.Kind.ROUTINE,
             () -> status.rollbacks().forEach(acknowledgmentsOf(status)::addRollback));
     return Optional.of(finding(status.trigger(), TriggerStatus.ROLLED_BACK, List.of(acknowledge)));
   }
 
   private Remedy delete(String id) {
-    return new Remedy("delete", "Deletes the trigger.", Consent.CHOICE, () -> catalog.delete(id));
+    return new Remedy(
+        "delete", "Deletes the trigger.", Remedy.Kind.CHOICE, () -> catalog.delete(id));
   }
 
   private Acknowledgments acknowledgmentsOf(TriggerStatus status) {

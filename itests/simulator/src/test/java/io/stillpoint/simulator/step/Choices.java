@@ -1,7 +1,6 @@
 package io.stillpoint.simulator.step;
 
 import io.stillpoint.engine.admin.Finding;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import java.util.Comparator;
 import java.util.List;
@@ -29,14 +28,16 @@ record Choices(Optional<Damage> damage) {
           .sorted(Comparator.comparing(this::risk))
           .toList();
     }
-    return found.remedies().stream().filter(remedy -> remedy.consent() == Consent.ROUTINE).toList();
+    return found.remedies().stream()
+        .filter(remedy -> remedy.kind() == Remedy.Kind.ROUTINE)
+        .toList();
   }
 
   private Risk risk(Remedy remedy) {
     if (!remedy.name().startsWith("use-")) {
       return Risk.KEEPS_NO_COPY;
     }
-    if (remedy.consent() != Consent.DISCARDS_WRITES) {
+    if (remedy.kind() != Remedy.Kind.DISCARDS_WRITES) {
       return Risk.KEEPS_WRITES;
     }
     if (damage.orElse(null) instanceof Damage.Rollback rollback

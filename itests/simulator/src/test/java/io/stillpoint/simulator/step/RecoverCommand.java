@@ -44,7 +44,7 @@ record RecoverCommand(Simulation simulation, Site site, Server server) {
         .filter(
             step ->
                 step.remedy().effect().equals(shown.effect())
-                    && step.remedy().consent() == shown.consent())
+                    && step.remedy().kind() == shown.kind())
         .findFirst()
         .orElseThrow(() -> new AdminException("The plan has changed."))
         .apply();

@@ -2,7 +2,6 @@ package io.stillpoint.simulator.step;
 
 import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.Finding.Area;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.simulator.world.Server;
 
@@ -26,6 +25,6 @@ record SafeRemedies(Simulation simulation, Site site) {
 
   /** Includes the deletion of an orphaned copy, which {@code table:reclaim} does without asking. */
   private static boolean isSafe(Remedy remedy) {
-    return remedy.consent() != Consent.DISCARDS_WRITES || remedy.name().startsWith("delete-");
+    return remedy.kind() != Remedy.Kind.DISCARDS_WRITES || remedy.name().startsWith("delete-");
   }
 }

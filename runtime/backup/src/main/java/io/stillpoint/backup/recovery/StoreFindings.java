@@ -11,7 +11,6 @@ import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.access.KeyRecovery;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Finding;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.catalog.TableRegistration;
@@ -109,7 +108,7 @@ public final class StoreFindings implements FindingSource {
     return new Finding(
         SUBJECT,
         problem + losses,
-        List.of(new Remedy("take-over", effect, Consent.CHOICE, action)));
+        List.of(new Remedy("take-over", effect, Remedy.Kind.CHOICE, action)));
   }
 
   /** The remedy reads the same before and after the takeover, which may precede a confirmation. */
@@ -118,7 +117,7 @@ public final class StoreFindings implements FindingSource {
     return new Finding(
         SUBJECT,
         ROLLED_BACK + losses,
-        List.of(new Remedy("acknowledge", effect, Consent.ROUTINE, action)));
+        List.of(new Remedy("acknowledge", effect, Remedy.Kind.ROUTINE, action)));
   }
 
   private String describeLosses(List<SavedState> states) {

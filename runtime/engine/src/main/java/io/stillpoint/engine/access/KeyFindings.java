@@ -2,7 +2,6 @@ package io.stillpoint.engine.access;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.Finding;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.deployment.masterkey.KeyFolder;
@@ -57,7 +56,8 @@ public final class KeyFindings implements FindingSource {
         "The metadata store has lost the access key '%s' (%s, account %s)."
             .formatted(key.name(), key.grant().role(), key.account());
     Remedy revoke =
-        new Remedy("revoke", "Revokes the lost key.", Consent.CHOICE, () -> ring.revoke(key.id()));
+        new Remedy(
+            "revoke", "Revokes the lost key.", Remedy.Kind.CHOICE, () -> ring.revoke(key.id()));
     if (!nameIsFree) {
       return new Finding(subject, problem + " Another key has its name.", List.of(revoke));
     }
@@ -67,7 +67,7 @@ public final class KeyFindings implements FindingSource {
           new Remedy(
               "restore",
               "Stores the key again, with the same secret.",
-              Consent.ROUTINE,
+              Remedy.Kind.ROUTINE,
               () -> ring.restore(key, secret));
       return new Finding(subject, problem, List.of(restore, revoke));
     } catch (IOException e) {

@@ -23,16 +23,6 @@ public record Finding(String subject, String problem, List<Remedy> remedies) {
     BACKUP_STORE
   }
 
-  /** What an operator must say before a remedy is applied. */
-  public enum Consent {
-    /** Discards nothing and needs no judgment, so confirming the plan is enough. */
-    ROUTINE,
-    /** Discards nothing, but only the operator knows whether it is right. It must be chosen. */
-    CHOICE,
-    /** Gives up acknowledged writes. It must be chosen, with {@code --discard-writes}. */
-    DISCARDS_WRITES
-  }
-
   /**
    * One way to settle a finding.
    *
@@ -42,7 +32,17 @@ public record Finding(String subject, String problem, List<Remedy> remedies) {
    * @param action blocks, and fails as {@link FindingSource#findings} does. It must refuse if the
    *     state that it was planned for has changed, and be safe to interrupt
    */
-  public record Remedy(String name, String effect, Consent consent, Runnable action) {}
+  public record Remedy(String name, String effect, Kind kind, Runnable action) {
+    /** What an operator must say before a remedy is applied. */
+    public enum Kind {
+      /** Discards nothing and needs no judgment, so confirming the plan is enough. */
+      ROUTINE,
+      /** Discards nothing, but only the operator knows whether it is right. It must be chosen. */
+      CHOICE,
+      /** Gives up acknowledged writes. It must be chosen, with {@code --discard-writes}. */
+      DISCARDS_WRITES
+    }
+  }
 
   public Finding {
     remedies = List.copyOf(remedies);

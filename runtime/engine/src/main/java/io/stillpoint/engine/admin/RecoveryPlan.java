@@ -2,7 +2,6 @@ package io.stillpoint.engine.admin;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.Finding.Area;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.protocol.error.Throwables;
 import java.io.UncheckedIOException;
@@ -103,7 +102,7 @@ public record RecoveryPlan(List<Section> sections) {
   private static Optional<Remedy> select(Finding finding, @Nullable String choice) {
     if (choice == null) {
       return finding.remedies().stream()
-          .filter(remedy -> remedy.consent() == Consent.ROUTINE)
+          .filter(remedy -> remedy.kind() == Remedy.Kind.ROUTINE)
           .findFirst();
     }
     Optional<Remedy> chosen =
@@ -128,7 +127,7 @@ public record RecoveryPlan(List<Section> sections) {
                     Stream.of(
                         step.subject(),
                         step.remedy().name(),
-                        step.remedy().consent().name(),
+                        step.remedy().kind().name(),
                         step.remedy().effect()))
             .map(part -> Bytes.utf8(part).sha256().hex())
             .collect(Collectors.joining());

@@ -4,7 +4,6 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Finding;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.backend.BackendDirectory;
@@ -68,7 +67,7 @@ public final class CloneFindings implements FindingSource {
             "Makes this copy a deployment of its own. It keeps the tables of its home, and gives up"
                 + " the original's other databases, triggers, migrations and backup store.",
             // Even if it was interrupted, because the row that says so is not signed.
-            Consent.CHOICE,
+            Remedy.Kind.CHOICE,
             () -> detach(move));
     if (move.detaching()) {
       return new Finding(SUBJECT, "The detachment of this clone was interrupted.", List.of(detach));
@@ -78,7 +77,7 @@ public final class CloneFindings implements FindingSource {
             "move",
             "Takes over the other databases, the triggers, the migrations and the backup store."
                 + " Choose this only if no server will use the database at the old address again.",
-            Consent.CHOICE,
+            Remedy.Kind.CHOICE,
             () -> confirm(move));
     return new Finding(
         SUBJECT,

@@ -3,7 +3,6 @@ package io.stillpoint.engine.deployment;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Finding;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.backend.BackendDirectory;
@@ -75,7 +74,7 @@ public final class IdentityFindings implements FindingSource {
           awaitVerdict(home.get());
         };
     return new Finding(
-        "server/state", damage, List.of(new Remedy("reset", effect, Consent.CHOICE, reset)));
+        "server/state", damage, List.of(new Remedy("reset", effect, Remedy.Kind.CHOICE, reset)));
   }
 
   private Optional<Finding> objection(InstanceState instance) {
@@ -83,7 +82,7 @@ public final class IdentityFindings implements FindingSource {
     String effect =
         "Uses %s as it is, even if it is empty, and gives up whatever it lacks."
             .formatted(seen.location());
-    Remedy accept = new Remedy("accept", effect, Consent.DISCARDS_WRITES, () -> overrule(seen));
+    Remedy accept = new Remedy("accept", effect, Remedy.Kind.DISCARDS_WRITES, () -> overrule(seen));
     return seen.objection()
         .map(
             any ->
@@ -117,7 +116,7 @@ public final class IdentityFindings implements FindingSource {
     return new Finding(
         "home/" + instance,
         end.problem(),
-        List.of(new Remedy("resume", effect, Consent.DISCARDS_WRITES, resume)));
+        List.of(new Remedy("resume", effect, Remedy.Kind.DISCARDS_WRITES, resume)));
   }
 
   private Optional<Finding> wrongHome() {
@@ -125,7 +124,8 @@ public final class IdentityFindings implements FindingSource {
     String effect =
         "Gives up the previous metadata store, and uses the store on '%s'. If that is new, it begins a new deployment, which can adopt the tables that are left."
             .formatted(name);
-    Remedy abandon = new Remedy("abandon", effect, Consent.DISCARDS_WRITES, () -> abandonFor(name));
+    Remedy abandon =
+        new Remedy("abandon", effect, Remedy.Kind.DISCARDS_WRITES, () -> abandonFor(name));
     return backends
         .admission()
         .rejection(name)

@@ -3,7 +3,6 @@ package io.stillpoint.engine.deployment;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Finding;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.backend.BackendDirectory;
@@ -69,7 +68,7 @@ public final class InstanceFindings implements FindingSource {
             "acknowledge",
             "Keeps the database as it is, and ends the warning about the rollback of %s."
                 .formatted(Timelines.format(timeline.started())),
-            Consent.ROUTINE,
+            Remedy.Kind.ROUTINE,
             () -> timelines.acknowledge(instance, timeline, Deadline.after(TIMEOUT)));
     return new Finding(
         "instance/" + instance, RollbackCheck.describe(instance, timeline), List.of(acknowledge));
@@ -88,7 +87,7 @@ public final class InstanceFindings implements FindingSource {
         new Remedy(
             "accept",
             "Serves this database on a new timeline, without the writes that it lacks. Deletes nothing.",
-            Consent.DISCARDS_WRITES,
+            Remedy.Kind.DISCARDS_WRITES,
             () -> accept(instance, reason));
     return new Finding("instance/" + instance, reason, List.of(accept));
   }

@@ -2,7 +2,6 @@ package io.stillpoint.engine.rollouts;
 
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Finding;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.deployment.Metadata;
@@ -56,7 +55,7 @@ public final class JarFindings implements FindingSource {
             new Remedy(
                 "publish",
                 "Stores this server's copy.",
-                Consent.ROUTINE,
+                Remedy.Kind.ROUTINE,
                 () -> jars.publish(digest))));
   }
 }

@@ -18,8 +18,7 @@ public final class Remedies {
         .flatMap(
             finding ->
                 finding.remedies().stream()
-                    .map(
-                        remedy -> finding.subject() + "=" + remedy.name() + " " + remedy.consent()))
+                    .map(remedy -> finding.subject() + "=" + remedy.name() + " " + remedy.kind()))
         .toList();
   }
 
@@ -28,7 +27,7 @@ public final class Remedies {
     plan(source).steps(Map.of()).forEach(RecoveryPlan.Step::apply);
   }
 
-  /** Applies one remedy, whatever consent it needs. Throws AdminException unless it is offered. */
+  /** Applies one remedy, of any kind. Throws AdminException unless it is offered. */
   public static void apply(FindingSource source, String subject, String remedy) {
     step(source, subject, remedy).apply();
   }

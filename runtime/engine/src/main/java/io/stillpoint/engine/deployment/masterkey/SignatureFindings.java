@@ -2,7 +2,6 @@ package io.stillpoint.engine.deployment.masterkey;
 
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Finding;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.deployment.SensitiveRecord;
@@ -47,7 +46,7 @@ public final class SignatureFindings implements FindingSource {
             new Remedy(
                 "sign-" + record.digest().substring(0, CODE_LENGTH),
                 "Signs exactly this content. Choose it only if you recognize every endpoint, reference, path and operator in it.",
-                Consent.CHOICE,
+                Remedy.Kind.CHOICE,
                 () -> sign(record))));
   }
 

@@ -2,7 +2,6 @@ package io.stillpoint.engine.deployment.signed;
 
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Finding;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import java.util.ArrayList;
@@ -61,7 +60,7 @@ public final class RecordFindings implements FindingSource {
         problem + stored.map(other -> differences(divergenceFrom(other))).orElse(""),
         List.of(
             new Remedy(
-                "overwrite", effect, Consent.CHOICE, () -> store.overwrite(refusal.stored()))));
+                "overwrite", effect, Remedy.Kind.CHOICE, () -> store.overwrite(refusal.stored()))));
   }
 
   private Finding ofSetAside(Revision other) {
@@ -80,7 +79,7 @@ public final class RecordFindings implements FindingSource {
           merge(
               "merge",
               "Keeps this server's version, which has all that the other has",
-              Consent.ROUTINE,
+              Remedy.Kind.ROUTINE,
               other,
               divergence,
               Divergence::discardOther));
@@ -90,7 +89,7 @@ public final class RecordFindings implements FindingSource {
             merge(
                 "prefer-own",
                 both + ", and this server's where they conflict",
-                Consent.CHOICE,
+                Remedy.Kind.CHOICE,
                 other,
                 divergence,
                 Divergence::preferOwn));
@@ -98,19 +97,19 @@ public final class RecordFindings implements FindingSource {
             merge(
                 "prefer-other",
                 both + ", and the other's where they conflict",
-                Consent.CHOICE,
+                Remedy.Kind.CHOICE,
                 other,
                 divergence,
                 Divergence::preferOther));
       } else {
         remedies.add(
-            merge("merge", both, Consent.CHOICE, other, divergence, Divergence::preferOwn));
+            merge("merge", both, Remedy.Kind.CHOICE, other, divergence, Divergence::preferOwn));
       }
       remedies.add(
           merge(
               "discard-other",
               "Gives up what only the other version has",
-              Consent.CHOICE,
+              Remedy.Kind.CHOICE,
               other,
               divergence,
               Divergence::discardOther));
@@ -121,7 +120,7 @@ public final class RecordFindings implements FindingSource {
   private Remedy merge(
       String name,
       String effect,
-      Consent consent,
+      Remedy.Kind kind,
       Revision other,
       Divergence shown,
       Function<Divergence, DeploymentRecord> outcome) {
@@ -137,7 +136,7 @@ public final class RecordFindings implements FindingSource {
     return new Remedy(
         name,
         "%s. Ends any rollout. The other version is %s.".formatted(effect, other.id()),
-        consent,
+        kind,
         () -> store.merge(other, content));
   }
 

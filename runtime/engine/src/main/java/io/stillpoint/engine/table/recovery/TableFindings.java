@@ -106,7 +106,7 @@ public final class TableFindings implements FindingSource {
                 new Remedy(
                     shown.name(),
                     shown.effect(),
-                    shown.consent(),
+                    shown.kind(),
                     () -> applyIfStillOffered(table.id(), shown)))
         .toList();
   }
@@ -121,8 +121,7 @@ public final class TableFindings implements FindingSource {
         inventory.find(table -> table.id().equals(id) && needsOperator(table)).stream()
             .flatMap(table -> remedies.offer(table).stream())
             .filter(
-                remedy ->
-                    remedy.effect().equals(shown.effect()) && remedy.consent() == shown.consent())
+                remedy -> remedy.effect().equals(shown.effect()) && remedy.kind() == shown.kind())
             .findFirst()
             .orElseThrow(
                 () ->

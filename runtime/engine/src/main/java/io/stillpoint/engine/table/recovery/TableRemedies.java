@@ -3,7 +3,6 @@ package io.stillpoint.engine.table.recovery;
 import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
 
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -80,21 +79,21 @@ public final class TableRemedies {
         });
   }
 
-  private static Consent consentToUse(TableCopies table, LocatedTable copy) {
+  private static Remedy.Kind consentToUse(TableCopies table, LocatedTable copy) {
     if (!table.isLossless(copy)) {
-      return Consent.DISCARDS_WRITES;
+      return Remedy.Kind.DISCARDS_WRITES;
     }
     // An unregistered table may have been deleted on purpose.
     return table.registration() != null && table.unchecked().isEmpty()
-        ? Consent.ROUTINE
-        : Consent.CHOICE;
+        ? Remedy.Kind.ROUTINE
+        : Remedy.Kind.CHOICE;
   }
 
   private Remedy delete(LocatedTable copy) {
     return new Remedy(
         "delete-" + copy.instance(),
         "Deletes %s from '%s'.".formatted(TableCopies.label(copy), copy.instance()),
-        copy.isComplete() ? Consent.DISCARDS_WRITES : Consent.CHOICE,
+        copy.isComplete() ? Remedy.Kind.DISCARDS_WRITES : Remedy.Kind.CHOICE,
         () -> locator.delete(copy, defaultDeadline()));
   }
 
@@ -107,7 +106,7 @@ public final class TableRemedies {
         table.unchecked().isEmpty() ? "forget" : "abandon",
         "Gives up the table with the ID %s, and frees its name.".formatted(table.id())
             + caveats(table),
-        Consent.DISCARDS_WRITES,
+        Remedy.Kind.DISCARDS_WRITES,
         () -> {
           prepare(table, row.instance());
           registry.remove(row, defaultDeadline());

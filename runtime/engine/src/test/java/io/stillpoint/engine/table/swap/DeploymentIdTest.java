@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.admin.Finding.Consent;
+import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.deployment.HomeMover.Step;
 import io.stillpoint.engine.testing.Remedies;
@@ -75,9 +75,9 @@ class DeploymentIdTest {
     return server.deployment.id.get(deadline());
   }
 
-  private void choose(String subject, String remedy, Consent consent) {
+  private void choose(String subject, String remedy, Remedy.Kind kind) {
     FindingSource source = server.deployment.identityFindings;
-    List<String> expected = List.of(subject + "=" + remedy + " " + consent);
+    List<String> expected = List.of(subject + "=" + remedy + " " + kind);
     await("the offer " + expected, () -> Remedies.offered(source).equals(expected));
     assertFalse(server.backends.isServing(server.deployment.metadata.home()));
     Remedies.apply(source, subject, remedy);
@@ -127,7 +127,7 @@ class DeploymentIdTest {
     instances.put("local", TestBackend.inMemory()).close();
     start("local");
 
-    choose("home/local", "abandon", Consent.DISCARDS_WRITES);
+    choose("home/local", "abandon", Remedy.Kind.DISCARDS_WRITES);
 
     assertNotEquals(lost, id());
     assertTrue(restart("local").awaitServing().backends.isServing("left"));
@@ -152,7 +152,7 @@ class DeploymentIdTest {
     TestBackend target = instances.remove("right");
     restart("local");
 
-    choose("home/local", "resume", Consent.DISCARDS_WRITES);
+    choose("home/local", "resume", Remedy.Kind.DISCARDS_WRITES);
 
     instances.put("right", target);
     restart("local");
@@ -174,7 +174,7 @@ class DeploymentIdTest {
     instances.remove("local").close();
     start("right");
 
-    choose("home/right", "resume", Consent.DISCARDS_WRITES);
+    choose("home/right", "resume", Remedy.Kind.DISCARDS_WRITES);
 
     assertHasTableWithHome("right");
   }
@@ -186,7 +186,7 @@ class DeploymentIdTest {
     Files.writeString(new StateFile(folder).path(), "");
     start("right");
 
-    choose("server/state", "reset", Consent.CHOICE);
+    choose("server/state", "reset", Remedy.Kind.CHOICE);
 
     assertHasTableWithHome("right");
   }

@@ -223,7 +223,7 @@ class RestoreMatrixTest {
       Remedy best =
           Collections.min(
               one.remedies(),
-              Comparator.comparing(Remedy::consent)
+              Comparator.comparing(Remedy::kind)
                   .thenComparing(Remedy::name, Comparator.reverseOrder()));
       assertNotEquals("forget", best.name(), one::toString);
       server.recover(TABLE, best.name());
