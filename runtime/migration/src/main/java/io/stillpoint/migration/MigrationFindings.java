@@ -3,14 +3,12 @@ package io.stillpoint.migration;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.Finding.Area;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.feature.FeatureHost;
-import io.stillpoint.engine.request.Caller;
 import io.stillpoint.migration.admin.Migrations;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,20 +69,19 @@ public final class MigrationFindings implements FindingSource {
   }
 
   private Finding describe(TableRegistration table) {
-    String account = table.account().equals(Caller.DEFAULT_ACCOUNT) ? "" : table.account() + "/";
     return new Finding(
-        "migration/" + account + table.name(),
+        Finding.tableSubject("migration", table.account(), table.name()),
         "The table was rolled back to a time during its migration. It is read-only, even if the migration had finished since.",
         List.of(
             new Remedy(
                 "keep",
                 "Leaves the table read-only until migration:finish; see migration:status.",
-                Consent.ROUTINE,
+                Remedy.Kind.ROUTINE,
                 () -> {}),
             new Remedy(
                 "finish",
                 "Makes the table writable at once, without the changes that it has not received from its source.",
-                Consent.DISCARDS_WRITES,
+                Remedy.Kind.DISCARDS_WRITES,
                 () -> migrations.forceFinish(table.account(), table.name()))));
   }
 }

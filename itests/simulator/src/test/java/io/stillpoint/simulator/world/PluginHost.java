@@ -61,12 +61,12 @@ public final class PluginHost implements DeploymentTarget {
   public void finishStart() {}
 
   @Override
-  public Optional<String> conflict(Declaration applied) {
-    return Optional.empty();
+  public boolean hasApplied(Declaration declaration) {
+    return installed.equals(declaration);
   }
 
   @Override
-  public Optional<String> withdrawal(Declaration applied) {
+  public Optional<String> failedUpdate(Declaration applied) {
     return Optional.empty();
   }
 

@@ -11,6 +11,7 @@ import io.stillpoint.engine.admin.DetachedTask;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import io.stillpoint.engine.deployment.signed.Revision;
@@ -31,7 +32,6 @@ import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.apache.felix.hc.api.ResultLog;
 import org.jspecify.annotations.Nullable;
-import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -86,7 +86,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
 
   @Activate
   public DeploymentService(
-      BundleContext context,
+      @Reference ServerFolder folder,
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
       @Reference ServerRegistry servers,
@@ -96,7 +96,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
     this.backends = backends;
     this.metadata = metadata;
     this.store = store;
-    JarRepository jars = JarRepository.of(context, metadata);
+    JarRepository jars = JarRepository.of(folder, metadata);
     reconciler =
         new Reconciler(
             backends.clock(), metadata, servers, store, local, jars, this::requireTarget);
@@ -300,9 +300,15 @@ public final class DeploymentService implements Deployment, HealthCheck {
     }
     DeploymentTarget server = target;
     if (server != null) {
-      reconciler.appliedPlugins().stream()
-          .flatMap(applied -> server.conflict(applied).stream())
-          .forEach(conflict -> log.add(new ResultLog.Entry(Result.Status.WARN, conflict)));
+      for (Declaration declared : reconciler.declared()) {
+        server
+            .failedUpdate(declared)
+            .map(
+                reason ->
+                    "This server has withdrawn %s, which the deployment still declares: %s"
+                        .formatted(declared.title(), reason))
+            .ifPresent(warning -> log.add(new ResultLog.Entry(Result.Status.WARN, warning)));
+      }
     }
     return log.iterator().hasNext()
         ? new Result(log)

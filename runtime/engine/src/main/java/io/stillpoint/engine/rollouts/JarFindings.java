@@ -2,15 +2,14 @@ package io.stillpoint.engine.rollouts;
 
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Finding;
-import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.deployment.signed.DeploymentRecord;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import java.util.ArrayList;
 import java.util.List;
-import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -23,9 +22,11 @@ public final class JarFindings implements FindingSource {
 
   @Activate
   public JarFindings(
-      BundleContext context, @Reference Metadata metadata, @Reference DeploymentStore store) {
+      @Reference ServerFolder folder,
+      @Reference Metadata metadata,
+      @Reference DeploymentStore store) {
     this.store = store;
-    jars = JarRepository.of(context, metadata);
+    jars = JarRepository.of(folder, metadata);
   }
 
   @Override
@@ -54,7 +55,7 @@ public final class JarFindings implements FindingSource {
             new Remedy(
                 "publish",
                 "Stores this server's copy.",
-                Consent.ROUTINE,
+                Remedy.Kind.ROUTINE,
                 () -> jars.publish(digest))));
   }
 }

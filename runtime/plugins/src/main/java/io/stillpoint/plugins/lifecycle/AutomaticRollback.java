@@ -5,7 +5,7 @@ import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundles;
 import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.PluginChange;
-import io.stillpoint.plugins.jar.Claims;
+import io.stillpoint.plugins.jar.PluginOwners;
 import io.stillpoint.plugins.jar.PluginState;
 import io.stillpoint.plugins.jar.PluginStore;
 import io.stillpoint.plugins.jar.RejectedJarException;
@@ -76,15 +76,16 @@ final class AutomaticRollback {
     PluginState next;
     if (state.pinned().isEmpty() && state.declared() instanceof Source.Stored failed) {
       // Saved first, so that the other servers are told even if this one cannot return.
-      PluginState.Withdrawal withdrawal = new PluginState.Withdrawal(failed.sha256(), cause);
-      store.save(state.withWithdrawal(withdrawal));
-      next = state.withDeclared(previous).withWithdrawal(withdrawal);
+      PluginState.FailedUpdate failedUpdate = new PluginState.FailedUpdate(failed.sha256(), cause);
+      store.save(state.withFailedUpdate(failedUpdate));
+      next = state.withDeclared(previous).withFailedUpdate(failedUpdate);
     } else {
       // The server must not change an operator's file, so it overrides the file.
       next = state.withPin(previous);
     }
     // No file has a say: one that has appeared since the update must not prevent the return.
-    PluginChange change = plugins.apply(plugins.plan(new Claims(next, List.of()), Consent.NONE));
+    PluginChange change =
+        plugins.apply(plugins.plan(new PluginOwners(next, List.of()), Consent.NONE));
     // An operator who reacts to the same fault must not bring the bad version back.
     store.save(next.withPrevious(Optional.empty()));
     return change.withNote(cause);

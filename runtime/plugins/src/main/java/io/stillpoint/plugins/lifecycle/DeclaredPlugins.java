@@ -8,8 +8,8 @@ import io.stillpoint.engine.admin.DeploymentTarget.Terms;
 import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.PluginOwner;
-import io.stillpoint.plugins.jar.Claims;
 import io.stillpoint.plugins.jar.PluginJar;
+import io.stillpoint.plugins.jar.PluginOwners;
 import io.stillpoint.plugins.jar.PluginState;
 import io.stillpoint.plugins.jar.PluginStore;
 import io.stillpoint.plugins.jar.RejectedJarException;
@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,10 @@ import org.osgi.framework.BundleException;
  */
 public final class DeclaredPlugins {
   private final Map<String, PluginChange> lastChanges = new ConcurrentHashMap<>();
+
+  /** The bundles whose last change has not succeeded. Until a restart, either version may run. */
+  private final Set<String> unfinished = ConcurrentHashMap.newKeySet();
+
   private final ChangeRunner runner;
   private final PluginSwitch plugins;
   private final PluginStore store;
@@ -121,10 +126,12 @@ public final class DeclaredPlugins {
   }
 
   public void apply(Plugin plugin, Terms terms, @Nullable Path file) {
+    unfinished.add(plugin.bundle());
     lastChanges.remove(plugin.bundle());
     lastChanges.put(
         plugin.bundle(),
         runner.change("Apply " + plugin.title(), () -> change(plugin, terms, file)));
+    unfinished.remove(plugin.bundle());
   }
 
   private PluginChange change(Plugin plugin, Terms terms, @Nullable Path file)
@@ -134,15 +141,15 @@ public final class DeclaredPlugins {
       requireNoFile(bundle);
     }
     PluginState next = store.stateOf(bundle).withDeclared(sourceOf(plugin, file));
-    Claims claims = deployed.claims(next).withoutCopiesOfDeclared();
-    if (claims.owner() == PluginOwner.FILE) {
+    PluginOwners owners = deployed.owners(next).withoutCopiesOfDeclared();
+    if (owners.effective() == PluginOwner.FILE) {
       return plugins.saveOnly(next);
-    } else if (claims.owner() == PluginOwner.PIN) {
+    } else if (owners.effective() == PluginOwner.PIN) {
       requireNoUpgradeBehindPin(next, terms);
       return plugins.saveOnly(next).withNote(LocalPins.describe(bundle));
     }
     PluginSwitch.Plan plan =
-        plugins.plan(claims, new Consent(terms.discard(), terms.schemaUpgrade()));
+        plugins.plan(owners, new Consent(terms.discard(), terms.schemaUpgrade()));
     // If a return were on probation too, a database that hangs would make the servers alternate.
     return terms.occasion() == Occasion.CHANGE
         ? plugins.applyOnProbation(plan)
@@ -181,31 +188,31 @@ public final class DeclaredPlugins {
     return Optional.ofNullable(lastChanges.get(bundle));
   }
 
-  public boolean hasForgotten(Plugin plugin) {
-    return plugin.origin() != Plugin.Origin.SHIPPED
-        && store.stateOf(plugin.bundle()).declared() instanceof Source.Shipped
-        && withdrawal(plugin).isEmpty();
+  public boolean hasApplied(Plugin plugin) {
+    PluginState state = store.stateOf(plugin.bundle());
+    Source applied =
+        state
+            .failedUpdate()
+            .<Source>map(failed -> new Source.Stored(failed.sha256()))
+            .orElse(state.declared());
+    return !unfinished.contains(plugin.bundle())
+        && switch (plugin.origin()) {
+          case JAR -> applied.equals(new Source.Stored(plugin.sha256()));
+          case NONE -> applied instanceof Source.Absent;
+          case SHIPPED -> applied instanceof Source.Shipped && copies.isShipped(plugin.bundle());
+        };
   }
 
-  public Optional<String> withdrawal(Plugin plugin) {
+  public Optional<String> failedUpdate(Plugin plugin) {
     return store
         .stateOf(plugin.bundle())
-        .withdrawal()
+        .failedUpdate()
         .filter(failed -> failed.sha256().equals(plugin.sha256()))
-        .map(PluginState.Withdrawal::reason);
-  }
-
-  /** Leaves pins and files to their own health check. */
-  public Optional<String> conflict(Plugin plugin) {
-    return withdrawal(plugin)
-        .map(
-            reason ->
-                "This server has withdrawn %s, which the deployment still declares: %s"
-                    .formatted(plugin.title(), reason));
+        .map(PluginState.FailedUpdate::reason);
   }
 
   private void requireNoFile(String bundle) throws RejectedJarException {
-    deployed.claims(store.stateOf(bundle)).requireNoFile();
+    deployed.owners(store.stateOf(bundle)).requireNoFile();
   }
 
   private static Plugin declarationOf(PluginJar jar) {

@@ -69,21 +69,16 @@ public final class ServerTarget implements DeploymentTarget {
   }
 
   @Override
-  public Optional<String> conflict(Declaration applied) {
-    return applied instanceof Plugin plugin
-        ? plugins.declared().conflict(plugin)
-        : Optional.empty();
+  public boolean hasApplied(Declaration declaration) {
+    return declaration instanceof Plugin plugin
+        ? plugins.declared().hasApplied(plugin)
+        : configured().contains(declaration);
   }
 
   @Override
-  public boolean hasForgotten(Declaration applied) {
-    return applied instanceof Plugin plugin && plugins.declared().hasForgotten(plugin);
-  }
-
-  @Override
-  public Optional<String> withdrawal(Declaration applied) {
+  public Optional<String> failedUpdate(Declaration applied) {
     return applied instanceof Plugin plugin
-        ? plugins.declared().withdrawal(plugin)
+        ? plugins.declared().failedUpdate(plugin)
         : Optional.empty();
   }
 
