@@ -32,6 +32,11 @@ record TriggerCatalog(FeatureHost host, DeploymentStore store, JobMonitor monito
     store.refresh();
   }
 
+  /** Returns false while a new server may not know of all deletions. Does not block. */
+  boolean isTrusted() {
+    return store.hasJoined();
+  }
+
   /** Does not block. */
   Optional<Trigger> find(String id) {
     return Trigger.find(store.known().content(), id);

@@ -58,7 +58,9 @@ public final class PluginHost implements DeploymentTarget {
   }
 
   @Override
-  public void finishStart() {}
+  public void finishStart(Runnable beforeReady) {
+    beforeReady.run();
+  }
 
   @Override
   public Optional<String> conflict(Declaration applied) {

@@ -92,6 +92,11 @@ public final class ServerProcess implements AutoCloseable {
     return server;
   }
 
+  /** Returns a server whose endpoint is known before {@link #start()}. */
+  static ServerProcess unstarted(Path data) throws IOException {
+    return new ServerProcess(data, freePort(), List.of(), Map.of());
+  }
+
   /** Starts a server that cannot become ready, and waits until it prints the reason. */
   static ServerProcess startUntil(Path data, String reason, String option) throws Exception {
     ServerProcess server = new ServerProcess(data, freePort(), List.of(), Map.of());

@@ -8,8 +8,8 @@ import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.DirectoryStore;
 import io.stillpoint.backup.store.S3Connector;
 import io.stillpoint.engine.admin.Declaration;
-import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.backend.OptionalBundle;
+import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.config.ConfigurationProperties;
 import io.stillpoint.server.config.ConfigurationTracker;
@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -43,19 +42,19 @@ public final class BackupStores {
   private final Path dataFolder;
   private final S3Connector s3;
   private final ConfigurationTracker status;
-  private final BooleanSupplier deploymentMaySetStore;
+  private final @Nullable DeploymentStore deployment;
   private volatile @Nullable BackupSettings settings;
   private volatile @Nullable String problem;
   private volatile boolean storeIsSet;
 
   @Activate
   public BackupStores(
-      BundleContext context, Map<String, ?> configuration, @Reference Deployment deployment) {
+      BundleContext context, Map<String, ?> configuration, @Reference DeploymentStore deployment) {
     this(
         Path.of(Objects.requireNonNullElse(context.getProperty("stillpoint.data"), ".")),
         configuration,
         onFirstUse(context),
-        () -> deployment.learn().map(BackupStores::declaresStore).orElse(true),
+        deployment,
         context);
   }
 
@@ -63,12 +62,12 @@ public final class BackupStores {
       Path dataFolder,
       Map<String, ?> configuration,
       S3Connector s3,
-      BooleanSupplier deploymentMaySetStore,
+      @Nullable DeploymentStore deployment,
       @Nullable BundleContext context) {
     status = new ConfigurationTracker(context, BackupSettings.PID);
     this.dataFolder = dataFolder;
     this.s3 = s3;
-    this.deploymentMaySetStore = deploymentMaySetStore;
+    this.deployment = deployment;
     configure(configuration);
   }
 
@@ -85,7 +84,7 @@ public final class BackupStores {
 
   /** Creates the stores without OSGi. The connector may be null if no location is on S3. */
   public static BackupStores of(Path dataFolder, Map<String, ?> configuration, S3Connector s3) {
-    return new BackupStores(dataFolder, configuration, s3, () -> false, null);
+    return new BackupStores(dataFolder, configuration, s3, null, null);
   }
 
   @Modified
@@ -127,17 +126,25 @@ public final class BackupStores {
 
   /**
    * Returns why nothing may be written to the default store yet. A new server has that store until
-   * it has caught up, although the deployment may declare another. Blocks.
+   * it has caught up, although the deployment may declare another.
    */
   public Optional<String> awaitedStore() {
-    return !storeIsSet && deploymentMaySetStore.getAsBoolean()
+    boolean joining = deployment != null && !deployment.hasJoined();
+    return (joining && !storeIsSet) || lacksDeclaredStore()
         ? Optional.of(
             "This server does not have the deployment's backup settings yet; see health:check.")
         : Optional.empty();
   }
 
-  private static boolean declaresStore(Deployment.Declarations declarations) {
-    return declarations.current().get(Declaration.Settings.keyOf(BackupSettings.PID))
+  /** Returns whether the deployment declares a store, and this server still has the default one. */
+  public boolean lacksDeclaredStore() {
+    return !storeIsSet
+        && deployment != null
+        && deployment
+                .known()
+                .content()
+                .declared()
+                .get(Declaration.Settings.keyOf(BackupSettings.PID))
             instanceof Declaration.Settings declared
         && !BackupSettings.storeKeys(declared.values()).isEmpty();
   }

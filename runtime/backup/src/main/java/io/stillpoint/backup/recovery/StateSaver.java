@@ -51,7 +51,6 @@ public final class StateSaver {
 
   private static final Logger LOG = LoggerFactory.getLogger(StateSaver.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
-  private static final Duration EARLY_INTERVAL = Duration.ofMillis(500);
 
   private final FeatureHost host;
   private final BackupService service;
@@ -59,10 +58,10 @@ public final class StateSaver {
   private final RecordEvidence evidence;
   private final StoreTakeover takeover;
   private final StoreOwner owner;
+  private final SavedEvidence savedEvidence;
   private final Scheduler scheduler;
   private volatile @Nullable String problem;
   private volatile boolean revealsRollback;
-  private volatile boolean hasCompletedPass;
 
   @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
   volatile @Nullable Deployment declarationSource;
@@ -79,6 +78,7 @@ public final class StateSaver {
     this.keys = keys;
     this.evidence = evidence;
     this.takeover = takeover;
+    savedEvidence = new SavedEvidence(host, service.stores(), keys, evidence);
     owner = new StoreOwner(host, service.stores());
     scheduler = new Scheduler(host.clock(), "state-saver", 1);
   }
@@ -86,32 +86,6 @@ public final class StateSaver {
   @Activate
   void start() {
     scheduler.repeat(this::run, INTERVAL, INTERVAL);
-    scheduler.schedule(this::learnEarly, EARLY_INTERVAL);
-  }
-
-  /** Shortens the time for which a new server on a restored home acts on what was withdrawn. */
-  private void learnEarly() {
-    try {
-      host.metadata().requireAvailable();
-      Optional<SavedState> saved =
-          SavedState.loadIntact(service.stores().store(), host.deploymentId());
-      saved.ifPresent(this::learnFrom);
-      if (saved.isPresent() || hasCompletedPass) {
-        return;
-      }
-    } catch (BackupException e) {
-      // The regular passes report this, and try again.
-      return;
-    } catch (StorageException | ServiceException e) {
-      LOG.trace("The saved state must wait for the metadata store", e);
-    }
-    scheduler.schedule(this::learnEarly, EARLY_INTERVAL);
-  }
-
-  /** After a recovery or a rollback, the saved state may be the only witness of a change. */
-  private void learnFrom(SavedState saved) {
-    keys.mergeRevoked(saved.revoked());
-    saved.record().ifPresent(evidence::offer);
   }
 
   /** Returns why the last pass failed. */
@@ -135,7 +109,6 @@ public final class StateSaver {
       }
       revealsRollback = inUse && hasForkWithoutTimeline(store);
       problem = null;
-      hasCompletedPass = true;
     } catch (BackupException | StorageException | ServiceException e) {
       String found = "Cannot save the table settings and access keys: " + e.getMessage();
       if (problem == null && !scheduler.isClosed()) {
@@ -173,7 +146,7 @@ public final class StateSaver {
     if (previous.isEmpty()) {
       SavedState.requireReadable(store);
     }
-    previous.ifPresent(this::learnFrom);
+    previous.ifPresent(savedEvidence::learnFrom);
     Set<String> revoked = keys.mergeRevoked(Set.of());
     KnownTimelines timelines = service.continuous().timelines();
     SavedState next =

@@ -51,6 +51,11 @@ public final class KeyRecovery {
     NEEDS_MASTER_KEY
   }
 
+  /** Makes requests see the revocations now, instead of within seconds. */
+  public void refresh() {
+    ring.refresh();
+  }
+
   /** Returns the rows of the active keys, by name. */
   public Map<String, String> activeRows() {
     return ring.refresh().stream()

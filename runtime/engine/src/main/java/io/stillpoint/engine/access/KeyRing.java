@@ -133,6 +133,11 @@ public final class KeyRing {
     return state != null;
   }
 
+  /** See {@link DeploymentStore#hasJoined}. */
+  public boolean knowsRevocations() {
+    return records.hasJoined();
+  }
+
   /** Returns whether the server was started with {@code --no-auth}. */
   public boolean isNoAuth() {
     return options.noAuth();

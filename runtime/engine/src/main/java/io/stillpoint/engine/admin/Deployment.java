@@ -2,7 +2,6 @@ package io.stillpoint.engine.admin;
 
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -25,12 +24,6 @@ public interface Deployment {
    * Returns this server's copy, which may be seconds old, or older in an outage. Does not block.
    */
   Declarations lastKnown();
-
-  /**
-   * Like {@link #lastKnown}, but a server without a copy first reads the record. Returns empty if
-   * it cannot, or refuses the record.
-   */
-  Optional<Declarations> learn();
 
   /** Lets this server apply the declarations now, and waits some seconds for that. Never fails. */
   void catchUp();

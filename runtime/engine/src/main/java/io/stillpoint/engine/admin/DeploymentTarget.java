@@ -59,8 +59,12 @@ public interface DeploymentTarget {
    */
   List<Declaration> configured();
 
-  /** Lets a starting server become ready, because it has tried to catch up. Idempotent. */
-  void finishStart();
+  /**
+   * Lets a starting server become ready, because it has tried to catch up. Idempotent.
+   *
+   * @param beforeReady runs once the instances have opened, even if the start has finished before
+   */
+  void finishStart(Runnable beforeReady);
 
   /** Returns how this server's own files contradict a plugin that was applied, if they do. */
   Optional<String> conflict(Declaration applied);

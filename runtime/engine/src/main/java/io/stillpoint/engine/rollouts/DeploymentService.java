@@ -13,17 +13,23 @@ import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
+import io.stillpoint.engine.deployment.signed.OutsideEvidence;
 import io.stillpoint.engine.deployment.signed.Revision;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobRunner;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.concurrent.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -52,6 +58,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(2);
   private static final Duration BUSY_INTERVAL = Duration.ofMillis(200);
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration EVIDENCE_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration JOB_LEASE = Duration.ofSeconds(20);
 
   /** Lets a command follow one that has just failed, even if its job must be claimed again. */
@@ -60,6 +67,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
   private final BackendDirectory backends;
   private final Metadata metadata;
   private final DeploymentStore store;
+  private final OutsideEvidence evidence;
   private final Reconciler reconciler;
   private final RolloutJobs jobs;
   private final JobRunner runner;
@@ -94,11 +102,13 @@ public final class DeploymentService implements Deployment, HealthCheck {
       @Reference Metadata metadata,
       @Reference ServerRegistry servers,
       @Reference DeploymentStore store,
+      @Reference OutsideEvidence evidence,
       @Reference LocalState local,
       @Reference JobMonitor monitor) {
     this.backends = backends;
     this.metadata = metadata;
     this.store = store;
+    this.evidence = evidence;
     JarRepository jars = JarRepository.of(context, metadata);
     reconciler =
         new Reconciler(
@@ -141,9 +151,16 @@ public final class DeploymentService implements Deployment, HealthCheck {
   }
 
   private void reconcile() {
+    boolean mayJoin = false;
     try {
       boolean current = store.isReachable() && store.refusal().isEmpty();
+      boolean hasRecord = current || !store.known().equals(Revision.NONE);
       reconciler.reconcile(starting);
+      if (hasRecord && !store.hasJoined()) {
+        // The declarations name the backup store, whose saved state may have later declarations.
+        mayJoin = awaitEvidence();
+        reconciler.reconcile(starting);
+      }
       if (current && reconciler.failures().isEmpty()) {
         caughtUp = true;
       }
@@ -154,15 +171,37 @@ public final class DeploymentService implements Deployment, HealthCheck {
       LOG.debug("Cannot follow the deployment now: {}", e.getMessage());
     } finally {
       starting = false;
-      reconciling.set(false);
-      finishStart();
+      try {
+        finishStart(mayJoin ? store::markJoined : () -> {});
+      } finally {
+        reconciling.set(false);
+      }
       completedPasses.incrementAndGet();
     }
   }
 
-  private void finishStart() {
+  /** Returns false if the next pass must try again. A backup store that hangs is left behind. */
+  private boolean awaitEvidence() {
+    FutureTask<Boolean> reading = new FutureTask<>(evidence::apply, true);
+    Threads.start("stillpoint-evidence", reading);
     try {
-      requireTarget().finishStart();
+      return reading.get(EVIDENCE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      LOG.warn("Starting without the saved state, because the backup store does not answer.");
+      return true;
+    } catch (ExecutionException e) {
+      LOG.warn("Cannot apply the saved state; will retry: {}", e.getMessage());
+      return false;
+    } catch (InterruptedException e) {
+      reading.cancel(true);
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private void finishStart(Runnable beforeReady) {
+    try {
+      requireTarget().finishStart(beforeReady);
     } catch (AdminException e) {
       LOG.debug("The next pass will finish the start: {}", e.getMessage());
     }
@@ -193,17 +232,6 @@ public final class DeploymentService implements Deployment, HealthCheck {
         known.number(),
         Map.copyOf(known.content().declared()),
         Map.copyOf(known.content().previous()));
-  }
-
-  @Override
-  public Optional<Declarations> learn() {
-    if (!caughtUp && store.known().equals(Revision.NONE)) {
-      store.tryRead();
-      if (!store.isReachable() || store.refusal().isPresent()) {
-        return Optional.empty();
-      }
-    }
-    return Optional.of(lastKnown());
   }
 
   @Override
@@ -290,6 +318,10 @@ public final class DeploymentService implements Deployment, HealthCheck {
       log.add(
           new ResultLog.Entry(
               behind, "This server has not been able to read what the deployment declares."));
+    } else if (!store.hasJoined() && store.refusal().isEmpty()) {
+      log.add(
+          new ResultLog.Entry(
+              Result.Status.CRITICAL, "This new server is catching up with the deployment."));
     }
     for (Reconciler.Failure failure : reconciler.failures()) {
       Declaration wanted = failure.declaration();

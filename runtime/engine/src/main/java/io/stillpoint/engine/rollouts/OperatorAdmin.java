@@ -111,7 +111,9 @@ public final class OperatorAdmin implements Operators {
 
   @Override
   public Optional<Operator> authenticate(String token) {
-    return Optional.ofNullable(store.known().content().operators().get(digest(token)));
+    return store.hasJoined()
+        ? Optional.ofNullable(store.known().content().operators().get(digest(token)))
+        : Optional.empty();
   }
 
   private void update(UnaryOperator<DeploymentRecord> change) {

@@ -417,4 +417,12 @@ class KeyRingTest {
     List.of("a-b", "a.b2", "A.B", "aba", "_abba", "x-z")
         .forEach(name -> assertFalse(grant.covers(name), name));
   }
+
+  @Test
+  void isNotReadyBeforeFirstCatchUp() {
+    KeyRing ring = server("a");
+    assertFalse(new SignatureAuthenticator(ring).isReady());
+    ring.records().markJoined();
+    assertTrue(new SignatureAuthenticator(server("a")).isReady());
+  }
 }

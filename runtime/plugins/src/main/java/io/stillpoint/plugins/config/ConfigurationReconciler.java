@@ -227,7 +227,7 @@ public final class ConfigurationReconciler implements ConfigurationFiles {
   }
 
   /** See {@link DeploymentTarget#finishStart}. */
-  public void finishStart() {
+  public void finishStart(Runnable beforeReady) {
     if (starting) {
       reconcile();
       Wait.until(
@@ -235,8 +235,9 @@ public final class ConfigurationReconciler implements ConfigurationFiles {
           WAIT_INTERVAL,
           () -> inEffect().values().stream().noneMatch(this::isOpening));
       starting = false;
-      startup.close();
     }
+    beforeReady.run();
+    startup.close();
   }
 
   private boolean isOpening(Definition definition) {

@@ -50,8 +50,8 @@ public final class ServerTarget implements DeploymentTarget {
   }
 
   @Override
-  public void finishStart() {
-    reconciler.finishStart();
+  public void finishStart(Runnable beforeReady) {
+    reconciler.finishStart(beforeReady);
   }
 
   @Override

@@ -55,6 +55,7 @@ public final class DeploymentStore {
    */
   private final LocalState.Section<LocalCopy> copy;
 
+  private final LocalState.Section<Optional<String>> joined;
   private final AtomicLong repairs = new AtomicLong();
   private volatile Revision known;
   private volatile Optional<Refusal> refusal = Optional.empty();
@@ -74,12 +75,27 @@ public final class DeploymentStore {
     rows = new RecordRows(metadata, signatures);
     copy = state.section("record", DeploymentFormat.COPY, LocalCopy.EMPTY);
     known = copy.get().effective();
+    joined = state.text("joined");
     signatures.register(RecordRows.KIND, () -> rows.read().sensitive().stream().toList());
   }
 
   /** Returns the local copy, without all that is withdrawn. Does not block. */
   public Revision known() {
     return known;
+  }
+
+  /**
+   * Returns whether this server has completed its first catch-up, in this run or an earlier one.
+   * Until then, its copy may come from a restored home and lack withdrawals, so the server must
+   * accept no credential and run no trigger. Does not block.
+   */
+  public boolean hasJoined() {
+    return joined.get().isPresent();
+  }
+
+  /** Notes that the first catch-up is complete. If the note is lost, the next start repeats it. */
+  public void markJoined() {
+    joined.setWithoutSync(Optional.of(servers.id()));
   }
 
   /** Returns every withdrawal that this server has heard of. Does not block. */

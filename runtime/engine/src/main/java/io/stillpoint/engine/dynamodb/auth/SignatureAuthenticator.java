@@ -28,7 +28,7 @@ public final class SignatureAuthenticator implements Authenticator {
 
   @Override
   public boolean isReady() {
-    return !ring.lacksMasterKey();
+    return ring.knowsRevocations() && !ring.lacksMasterKey();
   }
 
   @Override
@@ -43,12 +43,11 @@ public final class SignatureAuthenticator implements Authenticator {
       // The item explorer, whose operator has signed in. A transport never passes a grant.
       return request.caller();
     }
-    KeyRing.State keys = ring.state();
-    if (acceptsUnsigned(keys, envelope)) {
+    if (acceptsUnsigned(ring.state(), envelope)) {
       return request.caller();
     }
     RequestSignature signature = SignatureParser.parse(envelope);
-    Credential credential = credentialFor(signature, keys);
+    Credential credential = credentialFor(signature);
     if (!credential.verify(
         signature.scope(),
         signature.value(),
@@ -85,7 +84,7 @@ public final class SignatureAuthenticator implements Authenticator {
   @Override
   public void checkHeaders(@Nullable Envelope envelope) {
     if (ring.isLoaded() && !acceptsUnsigned(ring.state(), envelope)) {
-      credentialFor(SignatureParser.parse(envelope), ring.state());
+      credentialFor(SignatureParser.parse(envelope));
     }
   }
 
@@ -99,10 +98,15 @@ public final class SignatureAuthenticator implements Authenticator {
    * Returns the key that a signature names. The checks have DynamoDB's order, as dynalite records
    * it.
    */
-  private static Credential credentialFor(RequestSignature signature, KeyRing.State keys) {
+  private Credential credentialFor(RequestSignature signature) {
     signature.checkTime(Instant.now());
     signature.checkForm();
     signature.checkScope();
+    if (!ring.knowsRevocations() && !ring.state().undecryptable().contains(signature.keyId())) {
+      throw new ServiceException(
+          ErrorType.SERVICE_UNAVAILABLE, "This server has not caught up with its deployment yet.");
+    }
+    KeyRing.State keys = ring.state();
     Credential credential = keys.usable().get(signature.keyId());
     if (credential == null) {
       throw keys.undecryptable().contains(signature.keyId())

@@ -80,6 +80,15 @@ class RecordRollbackTest {
   }
 
   @Test
+  void acceptsNoOperatorBeforeFirstCatchUp() {
+    OperatorAdmin operators = new OperatorAdmin(engine.backends, first);
+    String token = operators.create("ada", Set.of());
+    assertTrue(operators.authenticate(token).isEmpty());
+    first.markJoined();
+    assertTrue(operators.authenticate(token).isPresent());
+  }
+
+  @Test
   void latestCopyPrevailsOverOneThatWasPutBackEarlier() throws IOException {
     add(first, "second");
     DeploymentStore stale = server("stale");

@@ -1,0 +1,75 @@
+package io.stillpoint.backup.recovery;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.files.SavedState;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.access.KeyRecovery;
+import io.stillpoint.engine.deployment.signed.OutsideEvidence;
+import io.stillpoint.engine.deployment.signed.RecordEvidence;
+import io.stillpoint.engine.feature.FeatureHost;
+import io.stillpoint.support.concurrent.Wait;
+import java.time.Duration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies the saved state, which after a rollback may be the only witness of a change. */
+@Component
+public final class SavedEvidence implements OutsideEvidence {
+  private static final Logger LOG = LoggerFactory.getLogger(SavedEvidence.class);
+
+  /** Covers a brief outage, and settings that Config Admin has yet to deliver. */
+  private static final Duration RETRY_TIME = Duration.ofSeconds(5);
+
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+
+  private final FeatureHost host;
+  private final BackupStores stores;
+  private final KeyRecovery keys;
+  private final RecordEvidence records;
+
+  @Activate
+  public SavedEvidence(
+      @Reference FeatureHost host,
+      @Reference BackupStores stores,
+      @Reference KeyRecovery keys,
+      @Reference RecordEvidence records) {
+    this.host = host;
+    this.stores = stores;
+    this.keys = keys;
+    this.records = records;
+  }
+
+  @Override
+  public void apply() {
+    if (!Wait.until(Deadline.after(RETRY_TIME), RETRY_INTERVAL, this::tryApply)) {
+      LOG.warn("Starting without the saved state, because the backup store cannot be read.");
+    }
+  }
+
+  private boolean tryApply() {
+    if (stores.lacksDeclaredStore()) {
+      return false;
+    }
+    try {
+      SavedState.loadIntact(stores.store(), host.deploymentId())
+          .ifPresent(
+              saved -> {
+                learnFrom(saved);
+                keys.refresh();
+              });
+      return true;
+    } catch (BackupException e) {
+      LOG.debug("Cannot read the saved state: {}", e.getMessage());
+      return false;
+    }
+  }
+
+  void learnFrom(SavedState saved) {
+    keys.mergeRevoked(saved.revoked());
+    saved.record().ifPresent(records::offer);
+  }
+}
