@@ -60,7 +60,7 @@ class StoreRollbackTest extends DeploymentsFixture {
   }
 
   @Test
-  void resumesAfterFailoverThatLosesTokenButStartsNoTimeline() {
+  void resumesAfterFailoverThatLosesOnlyToken() {
     Metadata metadata = first.engine.host.metadata();
     Bytes replicated = metadata.get(MetadataCollection.STORE_OWNER, "token").orElseThrow().value();
     first.saver.run();
@@ -71,7 +71,7 @@ class StoreRollbackTest extends DeploymentsFixture {
 
     backUp(first, "Music");
     archive(first, "Music");
-    assertEquals(Set.of(), first.engine.host.timelines().superseded(Set.of()));
+    assertEquals(1, first.engine.host.timelines().superseded(Set.of()).size());
   }
 
   @Test
@@ -83,7 +83,7 @@ class StoreRollbackTest extends DeploymentsFixture {
     awaitTakeover(first);
 
     assertEquals(List.of(lost), backupIds(first));
-    assertFalse(first.saver.revealsRollback(), "the new timeline has its own warning");
+    assertEquals(1, first.engine.host.timelines().superseded(Set.of()).size());
   }
 
   @Test
@@ -115,15 +115,17 @@ class StoreRollbackTest extends DeploymentsFixture {
   }
 
   @Test
-  void namesLostAccessKeyThatNoServerRemembers() throws IOException {
+  void restoresLostAccessKeyThatNoServerRemembers() throws IOException {
     key(first, "earlier");
     Path dump = dump();
-    key(first, "later");
+    String later = key(first, "later");
     BackupServer next = replaceServerAndHome(dump);
 
     awaitTakeover(next);
 
-    assertContains("access keys: later.", next.findings.findings().get(0).problem());
+    Remedies.applyRoutine(next.findings);
+    Remedies.applyRoutine(TestKeys.findings(next.engine.deployment, next.keys));
+    assertTrue(TestKeys.usable(next.keys).contains(later));
   }
 
   @Test
@@ -139,17 +141,17 @@ class StoreRollbackTest extends DeploymentsFixture {
   }
 
   @Test
-  void revealsRollbackToNewServerUntilRecover() throws IOException {
+  void startsTimelineForRollbackThatOnlyStoreShows() throws IOException {
     Path dump = dump();
     first.createTable("Later", 0, 1);
     BackupServer next = replaceServerAndHome(dump);
 
     awaitTakeover(next);
 
-    assertTrue(next.saver.revealsRollback());
+    assertTrue(next.engine.host.timelines().awaitsAcknowledgment("local"));
     assertContains("/Later", next.findings.findings().get(0).problem());
     Remedies.applyRoutine(next.findings);
-    assertFalse(next.saver.revealsRollback());
+    assertEquals(List.of(), next.findings.findings());
   }
 
   @Test

@@ -97,7 +97,9 @@ public final class StoreOwner {
   /** Starts a term, which excludes the other history. Does nothing if a token has changed. */
   public void takeOver(BackupStore store, StoreAccess.Forked seen) {
     Reading reading = read(store);
-    if (judge(store, reading).equals(seen)) {
+    if (judge(store, reading) instanceof StoreAccess.Forked now
+        && now.own().equals(seen.own())
+        && now.stored().equals(seen.stored())) {
       replace(store, reading, Math.max(seen.own().term(), seen.stored().term()) + 1);
     }
   }

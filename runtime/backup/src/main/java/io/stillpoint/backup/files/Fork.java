@@ -1,6 +1,5 @@
 package io.stillpoint.backup.files;
 
-import static io.stillpoint.engine.codec.FieldType.BOOLEAN;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
 import static io.stillpoint.engine.codec.FieldType.setOf;
@@ -22,11 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param folders the backups and archives, which retention leaves alone meanwhile
  * @param state the other history's saved state, or null if it had none
- * @param newTimeline whether the home started a timeline. If not, only the store shows the rollback
  */
-public record Fork(Set<String> folders, @Nullable SavedState state, boolean newTimeline) {
+public record Fork(Set<String> folders, @Nullable SavedState state) {
   private static final String SUFFIX = ".fork";
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
 
   static final RecordCodec<Fork> CODEC =
       RecordCodec.checksummed(
@@ -35,8 +33,7 @@ public record Fork(Set<String> folders, @Nullable SavedState state, boolean newT
           fields ->
               new Fork(
                   fields.required("folders", setOf(TEXT), Fork::folders),
-                  fields.optional("state", objectOf(SavedState.layout("")), Fork::state),
-                  fields.required("newTimeline", BOOLEAN, Fork::newTimeline)));
+                  fields.optional("state", objectOf(SavedState.layout("")), Fork::state)));
 
   /** Returns the key of the fork that ends the history with a token. */
   public static String key(String deployment, OwnerToken last) {

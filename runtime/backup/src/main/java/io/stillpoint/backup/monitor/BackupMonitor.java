@@ -108,10 +108,7 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
               problems.removeIf(problem::endsWith);
               problems.add(problem);
             });
-    if (saver.revealsRollback()) {
-      problems.add(
-          "The backup store shows that the home instance was rolled back. Acknowledged writes may be lost. Run recover.");
-    }
+
     try {
       problems.addAll(failures(service, host, BackupJob.Kind.BACKUP));
     } catch (StorageException | ServiceException | BackupException e) {

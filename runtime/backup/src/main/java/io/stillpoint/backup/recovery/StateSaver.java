@@ -61,7 +61,6 @@ public final class StateSaver {
   private final SavedEvidence savedEvidence;
   private final Scheduler scheduler;
   private volatile @Nullable String problem;
-  private volatile boolean revealsRollback;
 
   @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
   volatile @Nullable Deployment declarationSource;
@@ -93,21 +92,15 @@ public final class StateSaver {
     return Optional.ofNullable(problem);
   }
 
-  /** Returns whether the store shows a rollback that started no timeline, and is unacknowledged. */
-  public boolean revealsRollback() {
-    return revealsRollback;
-  }
-
   /** Runs one pass on the calling thread. */
   public synchronized void run() {
     try {
       BackupStore store = service.stores().store();
-      boolean inUse = isInUse(store);
-      if (inUse) {
+      if (isInUse(store)) {
         takeover.advance(store);
         save(store);
+        rememberLostKeys(store);
       }
-      revealsRollback = inUse && hasForkWithoutTimeline(store);
       problem = null;
     } catch (BackupException | StorageException | ServiceException e) {
       String found = "Cannot save the table settings and access keys: " + e.getMessage();
@@ -124,9 +117,17 @@ public final class StateSaver {
     return isBucket || !store.folders("").isEmpty();
   }
 
-  private boolean hasForkWithoutTimeline(BackupStore store) {
-    return Fork.keys(store, host.deploymentId()).stream()
-        .anyMatch(key -> Fork.loadIntact(store, key).filter(Fork::newTimeline).isEmpty());
+  /** Lets {@code recover} restore the keys of the histories from which the store was taken over. */
+  void rememberLostKeys(BackupStore store) {
+    for (String key : Fork.keys(store, host.deploymentId())) {
+      Fork.loadIntact(store, key)
+          .map(Fork::state)
+          .ifPresent(
+              lost -> {
+                keys.mergeRevoked(lost.revoked());
+                keys.rememberLost(lost.keys());
+              });
+    }
   }
 
   private void save(BackupStore store) {

@@ -146,8 +146,7 @@ public final class StoreFindings implements FindingSource {
             .toList();
     return missing.isEmpty()
         ? ""
-        : (" Only the other history has these access keys: %s. Run recover on a server that has"
-                + " seen them, or replace them with key:create.")
+        : " Only the other history has these access keys: %s. After the takeover, recover restores those that the master key decrypts."
             .formatted(String.join(", ", missing));
   }
 
@@ -176,6 +175,7 @@ public final class StoreFindings implements FindingSource {
       throw new AdminException(
           "Another copy has just written to the backup store. Stop it, and run recover again.");
     }
+    saver.rememberLostKeys(store);
     forks.forEach(store::delete);
     saver.run();
   }

@@ -13,6 +13,7 @@ import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.feature.FeatureHost;
+import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.time.Countdown;
 import java.time.Duration;
 import java.util.HashSet;
@@ -116,6 +117,7 @@ public final class StoreTakeover {
    * Gives up if a token changes meanwhile.
    */
   void takeOver(BackupStore store, Forked forked) {
+    String timeline = host.timelines().home();
     service.maintenance().sync();
     String deployment = host.deploymentId();
     Set<String> folders = new HashSet<>(store.folders(BackupInfo.ROOT, 3));
@@ -124,8 +126,11 @@ public final class StoreTakeover {
     if (!owner.examine(store).equals(forked)) {
       return;
     }
-    new Fork(folders, state, forked.newTimeline())
-        .saveIfAbsent(store, Fork.key(deployment, forked.stored()));
+    new Fork(folders, state).saveIfAbsent(store, Fork.key(deployment, forked.stored()));
+    if (!forked.newTimeline() && timeline != null) {
+      // Only the store shows this rollback. A new timeline tells the other features.
+      host.timelines().reportHomeRollback(timeline, TableData.defaultDeadline());
+    }
     LOG.info("Taking over the backup store {} from another history of this deployment", store);
     owner.takeOver(store, forked);
   }

@@ -395,7 +395,7 @@ class ArchiverTest {
   void keepsExpiredArchiveThatForkLists() {
     write(1, "of a lost timeline");
     Point point = archive();
-    new Fork(Set.of(point.archive().folder()), null, true)
+    new Fork(Set.of(point.archive().folder()), null)
         .saveIfAbsent(stores.store(), "deployments/d.0-1.fork");
 
     ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant().plus(Duration.ofDays(4)));

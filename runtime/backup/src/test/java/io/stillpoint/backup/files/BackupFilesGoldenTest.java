@@ -80,7 +80,6 @@ class BackupFilesGoldenTest {
   @Test
   void fork() {
     SavedState state = SavedState.codec("").decode(Golden.read("saved-state.json"));
-    assertSameFields(
-        "store-fork.json", new Fork(Set.of("backups/a/Music/b1/"), state, true), Fork.CODEC);
+    assertSameFields("store-fork.json", new Fork(Set.of("backups/a/Music/b1/"), state), Fork.CODEC);
   }
 }

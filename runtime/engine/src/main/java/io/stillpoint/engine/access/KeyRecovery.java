@@ -115,13 +115,27 @@ public final class KeyRecovery {
 
   /** Returns the names of the saved keys of which neither the store nor this server has a trace. */
   public List<String> forgotten(Map<String, String> rows) {
+    return unknown(rows).stream().map(StoredKey::name).toList();
+  }
+
+  /** Treats the saved keys that the master key decrypts as if this server had seen them. */
+  public void rememberLost(Map<String, String> rows) {
+    List<StoredKey> genuine =
+        unknown(rows).stream()
+            .filter(key -> !key.isRevoked() && secret(key, null).isPresent())
+            .toList();
+    if (!genuine.isEmpty() && !ring.isNoAuth()) {
+      ring.addSeen(genuine);
+    }
+  }
+
+  private List<StoredKey> unknown(Map<String, String> rows) {
     Set<String> known = new HashSet<>();
     ring.refresh().forEach(key -> known.add(key.id()));
     ring.lost().forEach(key -> known.add(key.id()));
     known.addAll(ring.addRevoked(Set.of()));
     return KeyRows.decodeReadable(toRows(rows), new ArrayList<>()).stream()
         .filter(key -> !known.contains(key.id()))
-        .map(StoredKey::name)
         .toList();
   }
 

@@ -426,6 +426,15 @@ public final class KeyRing {
     }
   }
 
+  /** Notes keys that another server has seen. Those without a row then count as lost. */
+  void addSeen(List<StoredKey> genuine) {
+    locked(
+        deadline -> {
+          remember(genuine);
+          return load(deadline);
+        });
+  }
+
   /** Stores a lost key again, unless it is back or revoked. Fails if another key has its name. */
   void restore(StoredKey key, String secret) {
     refresh();

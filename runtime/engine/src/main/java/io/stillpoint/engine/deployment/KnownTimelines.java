@@ -1,5 +1,6 @@
 package io.stillpoint.engine.deployment;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.deployment.timeline.History;
 import io.stillpoint.engine.deployment.timeline.Timeline;
@@ -61,6 +62,17 @@ public final class KnownTimelines {
             .filter(
                 history -> history.knows(acceptedOn) && !history.current().id().equals(acceptedOn))
             .isPresent();
+  }
+
+  /**
+   * Starts a timeline on the home, after a rollback that no server has witnessed. Blocks, and fails
+   * as {@link Metadata} does.
+   *
+   * @param timeline what {@link #home} returned before the evidence was read. If several servers
+   *     report it, only one timeline starts
+   */
+  public void reportHomeRollback(String timeline, Deadline deadline) {
+    timelines.reportHomeRollback(timeline, deadline);
   }
 
   /** Returns whether a timeline is in an instance's history, which overrules all saved states. */

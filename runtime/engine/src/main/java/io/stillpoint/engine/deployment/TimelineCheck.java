@@ -128,6 +128,23 @@ final class TimelineCheck {
     return pending("An operator has chosen its database.");
   }
 
+  /** Ends a timeline because of outside evidence of a rollback, unless it has ended already. */
+  Verdict endAfterRollback(String timeline) {
+    VersionedRow row = readRow();
+    if (row != null) {
+      Reading reading = read(row);
+      InstanceRecord expected = reading.expected();
+      History found = reading.entry().history();
+      if (found != null
+          && found.continues(expected.history())
+          && found.current().id().equals(timeline)
+          && isRegisteredAddress(expected)) {
+        return verifyRollback(reading);
+      }
+    }
+    return verify();
+  }
+
   /** Acknowledges the rollbacks that this server has reported, and returns the new record. */
   InstanceRecord acknowledge(Timeline rollback) {
     VersionedRow row = readRow();

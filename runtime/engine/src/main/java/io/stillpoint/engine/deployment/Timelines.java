@@ -220,6 +220,13 @@ public final class Timelines {
     }
   }
 
+  /** See {@link KnownTimelines#reportHomeRollback}. */
+  void reportHomeRollback(String timeline, Deadline deadline) {
+    try (Lease<StorageEngine> lease = backends.lease(metadata.home())) {
+      decide(lease, check -> check.endAfterRollback(timeline), deadline);
+    }
+  }
+
   /** Ends the warning about a serving instance's rollbacks on all servers, unless one is later. */
   void acknowledge(String instance, Timeline rollback, Deadline deadline) {
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
