@@ -251,6 +251,17 @@ class StoreRollbackTest extends DeploymentsFixture {
   }
 
   @Test
+  void keepsDetachedCopyWithoutTokenOutOfOriginalsStore() throws IOException {
+    BackupServer copy = startOn("copy", dump());
+    copy.engine.host.metadata().delete(MetadataCollection.STORE_OWNER, "token");
+
+    copy.engine.deployment.id.renew(TestEngine.deadline());
+    copy.saver.run();
+
+    assertContains("detached copy", copy.saver.problem().orElse(""));
+  }
+
+  @Test
   void hasNoFindingAboutDeploymentThatSharesStore() {
     BackupServer neighbor = start("neighbor");
     createAndBackUp(neighbor, "Other", 1);

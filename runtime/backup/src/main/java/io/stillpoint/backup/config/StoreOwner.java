@@ -132,7 +132,10 @@ public final class StoreOwner {
       if (isolation.isPresent()) {
         return new StoreAccess.Isolated(isolation.get());
       }
-      for (String former : own.deployments()) {
+      // A clone can be older than the first token.
+      Set<String> formerIds = new HashSet<>(host.originalDeployments());
+      formerIds.addAll(own.deployments());
+      for (String former : formerIds) {
         if (!former.equals(reading.deployment()) && storedToken(store, former).isPresent()) {
           return new StoreAccess.Detached(former);
         }

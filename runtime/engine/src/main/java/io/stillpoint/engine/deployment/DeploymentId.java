@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -36,6 +37,17 @@ public final class DeploymentId {
    * once the home has been admitted, or if this server has seen data in it before.
    */
   public String get(Deadline deadline) {
+    return identity(deadline).deployment();
+  }
+
+  /**
+   * Returns the original's ID if this deployment is a detached clone, as its database carries it.
+   */
+  public Set<String> originals(Deadline deadline) {
+    return Set.copyOf(identity(deadline).detached().values());
+  }
+
+  private StoreIdentity identity(Deadline deadline) {
     return databases
         .boundStore()
         .or(
@@ -44,8 +56,7 @@ public final class DeploymentId {
                     .lastStore()
                     .filter(
                         last -> databases.isHomeVerified() && databases.isHome(metadata.home())))
-        .orElseGet(() -> load(deadline))
-        .deployment();
+        .orElseGet(() -> load(deadline));
   }
 
   private StoreIdentity load(Deadline deadline) {

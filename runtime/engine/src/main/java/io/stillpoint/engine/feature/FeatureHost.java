@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.osgi.service.component.annotations.Activate;
@@ -280,5 +281,10 @@ public final class FeatureHost {
   /** Returns why features must not act outside the home, which may be a clone. Does not block. */
   public Optional<String> isolation() {
     return cloneGuard.isolation();
+  }
+
+  /** Returns the IDs of the deployments from which this one was detached. */
+  public Set<String> originalDeployments() {
+    return deploymentId.originals(TableData.defaultDeadline());
   }
 }
