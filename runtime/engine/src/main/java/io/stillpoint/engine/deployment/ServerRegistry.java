@@ -97,8 +97,8 @@ public final class ServerRegistry {
   private final String id;
   private final Sightings sightings = new Sightings();
 
-  /** Whether this is the first start of this server's data folder. */
-  private final boolean isNew;
+  /** True at the first start of a data folder, and after a restore or clone of the home. */
+  private volatile boolean dismissesInherited;
 
   @Activate
   public ServerRegistry(
@@ -112,7 +112,8 @@ public final class ServerRegistry {
         state.section("folder", FolderPlace.CODEC, FolderPlace.UNKNOWN);
     FolderPlace place = FolderPlace.of(folder.path());
     // A copy of a data folder is another server, because the original may still run.
-    isNew = saved.get().isEmpty() || place.isCopyOf(lastPlace.get());
+    boolean isNew = saved.get().isEmpty() || place.isCopyOf(lastPlace.get());
+    dismissesInherited = isNew;
     id = isNew ? UUID.randomUUID().toString().substring(0, 8) : saved.get().orElseThrow();
     try {
       saved.set(Optional.of(id));
@@ -158,12 +159,20 @@ public final class ServerRegistry {
     put(own, deadline);
     sightings.addSilence(HEARTBEAT_INTERVAL);
     for (Sighting other : look(deadline)) {
-      boolean replaced = isNew && other.inherited();
+      boolean replaced = dismissesInherited && other.inherited();
       if (other.silence().compareTo(replaced ? MAX_SILENCE : RETENTION) >= 0
           && delete(other.row(), deadline)) {
         LOG.info("Dismissed server {}, which has stopped reporting.", other.row().key());
       }
     }
+  }
+
+  /**
+   * Dismisses the servers that stay silent from now on: a copy of the home has outdated reports.
+   */
+  void expectNewReports() {
+    sightings.inheritAll();
+    dismissesInherited = true;
   }
 
   /** Dismisses a server. Returns false if it has made a later report than the given one. */

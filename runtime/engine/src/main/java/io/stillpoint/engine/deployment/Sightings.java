@@ -13,12 +13,19 @@ final class Sightings {
   /**
    * A report as this server last saw it.
    *
-   * @param inherited whether the report is unchanged since this server first looked
+   * @param inherited whether the report is unchanged since this server first looked, or since
+   *     {@link #inheritAll}
    */
   record Sighting(VersionedRow row, Duration silence, boolean inherited) {}
 
   private Map<String, Sighting> byServer = new LinkedHashMap<>();
   private boolean hasLooked;
+  private boolean inheritsAll;
+
+  /** Makes the reports of the next look count as inherited. */
+  synchronized void inheritAll() {
+    inheritsAll = true;
+  }
 
   synchronized boolean hasLooked() {
     return hasLooked;
@@ -33,11 +40,13 @@ final class Sightings {
     Map<String, Sighting> current = new LinkedHashMap<>();
     for (VersionedRow row : rows) {
       Sighting last = hasLooked ? byServer.get(row.key()) : new Sighting(row, initialSilence, true);
-      boolean unchanged = last != null && last.row().equals(row);
-      current.put(row.key(), unchanged ? last : new Sighting(row, Duration.ZERO, false));
+      Sighting next =
+          last != null && last.row().equals(row) ? last : new Sighting(row, Duration.ZERO, false);
+      current.put(row.key(), inheritsAll ? new Sighting(row, next.silence(), true) : next);
     }
     byServer = current;
     hasLooked = true;
+    inheritsAll = false;
     return List.copyOf(current.values());
   }
 

@@ -179,6 +179,7 @@ final class TimelineCheck {
       reading.entry().replace(next.history(), now(), deadline);
     }
     register(reading, next);
+    servers.expectNewReports();
     return next;
   }
 
@@ -378,6 +379,9 @@ final class TimelineCheck {
   private History branch(Reading reading, Cause cause) {
     History next = reading.expected().history().branch(reading.entry().history(), cause, now());
     reading.entry().replace(next, now(), deadline);
+    if (isHome()) {
+      servers.expectNewReports();
+    }
     peers.end();
     return next;
   }

@@ -72,6 +72,18 @@ class ServerReportsTest {
   }
 
   @Test
+  void dismissesSilentServerAfterRollbackOfHome() {
+    engine.deployment.timelines.review("local", deadline());
+    join("restored");
+    engine.host.timelines().reportHomeRollback(engine.host.timelines().home(), deadline());
+    for (int i = 0; i < 6; i++) {
+      report("running", Duration.ZERO);
+      beat(1);
+    }
+    assertEquals(Map.of("running", true), liveness());
+  }
+
+  @Test
   void dismissesServerAfterOneHourOfSilence() {
     join("other");
     beat(1_199);
