@@ -125,7 +125,7 @@ class ConnectingTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, earlier build", "2, earlier build", "3, earlier build", "99, newer version"})
+  @CsvSource({"1, earlier build", "2, earlier build", "4, earlier build", "99, newer version"})
   @Tag("RT-12")
   void refusesOtherFormatUnchanged(int format, String writer) {
     try (MongoInstance instance = MongoInstances.open("test", database)) {

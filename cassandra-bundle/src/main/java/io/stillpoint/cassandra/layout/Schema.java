@@ -27,7 +27,7 @@ public final class Schema {
    * Begins each blob, and appears in each CQL table's comment. Unlike a row, a comment is created
    * in one step with its table.
    */
-  static final byte FORMAT = 3;
+  static final byte FORMAT = 4;
 
   /** The last format whose tables had no comment. */
   private static final int UNMARKED_FORMAT = 2;

@@ -182,6 +182,7 @@ abstract class KeyspaceCases extends ContractTest {
   @Tag("RT-12")
   void refusesKeyspaceOfEarlierBuildUnchanged() {
     assertRefusesUnchanged("", "was written by an earlier build of Stillpoint (format 2)");
+    assertRefusesUnchanged("Stillpoint format 3", "earlier build of Stillpoint (format 3)");
   }
 
   @Test

@@ -38,7 +38,7 @@ public final class DatabaseMonitor {
   private static final int MIN_SHARDED_WIRE_VERSION = 25;
 
   /** Lower numbers belong to builds whose databases are refused. */
-  private static final int FORMAT = 4;
+  private static final int FORMAT = 5;
 
   /**
    * A field of the layout document. It marks a database that may have sharded tables, of which one

@@ -72,7 +72,7 @@ public final class Migrations {
               + " PRIMARY KEY (publication, number))");
 
   /** The first creates the schema. Lower versions belong to builds whose databases are refused. */
-  private static final List<Migration> ALL = List.of(new Migration(3, INITIAL_SCHEMA));
+  private static final List<Migration> ALL = List.of(new Migration(4, INITIAL_SCHEMA));
 
   private Migrations() {}
 

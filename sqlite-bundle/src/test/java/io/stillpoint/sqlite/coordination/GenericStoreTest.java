@@ -473,9 +473,9 @@ class GenericStoreTest {
 
   /** The file has the table's document, and then each entry's key and value, in hexadecimal. */
   @Test
-  void readsFormat2() throws IOException {
+  void readsFormat3() throws IOException {
     List<String> lines;
-    try (InputStream in = getClass().getResourceAsStream("generic-store-2.golden")) {
+    try (InputStream in = getClass().getResourceAsStream("generic-store-3.golden")) {
       lines = new String(in.readAllBytes(), StandardCharsets.US_ASCII).lines().toList();
     }
     server("creator").epoch(deadline());
@@ -515,7 +515,7 @@ class GenericStoreTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, earlier build of Stillpoint (format 1)", "99, has format 99"})
+  @CsvSource({"2, earlier build of Stillpoint (format 2)", "99, has format 99"})
   @Tag("RT-12")
   void refusesOtherFormatUnchanged(long format, String reason) {
     try (GenericStore creator = server("creator")) {

@@ -16,7 +16,7 @@ import java.util.UUID;
  * @param revisionFloor every revision that a row gets from now on is higher
  */
 record Header(long epoch, String incarnation, long prefix, long revisionFloor) {
-  private static final int FORMAT = 2;
+  private static final int FORMAT = 3;
 
   /** Returns the header of contents that are not in use yet. */
   static Header unused(long revisionFloor) {
