@@ -13,6 +13,7 @@ import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.BackendSummary.Status;
 import io.stillpoint.engine.admin.Backends;
+import io.stillpoint.engine.admin.ChangeGuard;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
 import io.stillpoint.plugins.BackendBundles;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Parameters;
 public final class InstanceDiag extends ReadOnlyCommand {
   @Reference volatile Optional<Backends> backendService;
   @Reference volatile Optional<BackendBundles> bundleService;
+  @Reference volatile Optional<ChangeGuard> guardService;
 
   @Parameters(paramLabel = "INSTANCE", description = "The instance to diagnose.")
   String instance;
@@ -119,6 +121,10 @@ public final class InstanceDiag extends ReadOnlyCommand {
   }
 
   private CommandException unknownInstance(BackendBundles bundles) {
+    Optional<String> forbidden = guardService.flatMap(guard -> guard.openingProblem(instance));
+    if (forbidden.isPresent()) {
+      return CommandException.failed(forbidden.get());
+    }
     String problem =
         bundles.withoutBundle().stream()
             .filter(configured -> configured.instance().equals(instance))

@@ -125,6 +125,17 @@ class ClonedHomeIT {
   }
 
   @Test
+  @Tag("ci")
+  void explainsWhatWaitsForTheDecision() throws Exception {
+    try (ServerProcess staging = startOnClone("pg")) {
+      for (String command : List.of("recover", "instance:diag other")) {
+        String output = staging.shell(command);
+        assertTrue(output.contains("until deployment/clone is decided"), output);
+      }
+    }
+  }
+
+  @Test
   void takesOverOnceTheMoveIsConfirmed() throws Exception {
     try (ServerProcess moved = startOnClone("pg");
         DynamoDbClient sdk = Workloads.connect(moved)) {

@@ -63,7 +63,8 @@ public final class CloneGuard {
   static Optional<String> exclusion(InstanceRecord home, String instance) {
     if (home.move() != null) {
       return Optional.of(
-          "The instance '%s' is not used. %s Run recover.".formatted(instance, MAY_BE_CLONE));
+          "The instance '%s' is not used until deployment/clone is decided. %s Run recover."
+              .formatted(instance, MAY_BE_CLONE));
     }
     return home.disowned().contains(instance)
         ? Optional.of(

@@ -4,13 +4,20 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.format.table.TableSwap.Role;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.function.Function;
 
 /** Describes the copies of a table to the operator. */
 final class CopyDescriptions {
   private CopyDescriptions() {}
 
   static String problem(TableCopies table) {
+    return problem(table, instance -> Optional.empty());
+  }
+
+  /** Also says why an unchecked instance must not be opened, if the function gives a reason. */
+  static String problem(TableCopies table, Function<String, Optional<String>> openingProblem) {
     StringJoiner text = new StringJoiner(" ");
     String served = table.serving().map(copy -> "Served by '" + copy.instance() + "'").orElse("");
     text.add(
@@ -28,16 +35,12 @@ final class CopyDescriptions {
     table
         .copies()
         .forEach(copy -> text.add("'" + copy.instance() + "' has " + describe(copy) + "."));
-    table
-        .unchecked()
-        .forEach(
-            instance ->
-                text.add(
-                    "'"
-                        + instance
-                        + "' could not be checked; see instance:diag "
-                        + instance
-                        + "."));
+    for (String instance : table.unchecked()) {
+      text.add(
+          openingProblem
+              .apply(instance)
+              .orElse("'%s' could not be checked; see instance:diag %<s.".formatted(instance)));
+    }
     if (table.completeCopies().isEmpty() && table.unchecked().isEmpty()) {
       text.add("No complete copy was found; restore a backup that has one.");
     }

@@ -9,6 +9,7 @@ import io.stillpoint.engine.admin.Finding.Area;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.deployment.CloneGuard;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.recovery.TableCopies.Diagnosis;
@@ -29,6 +30,7 @@ import org.osgi.service.component.annotations.Reference;
 public final class TableFindings implements FindingSource {
   private final BackendDirectory backends;
   private final ServerRegistry servers;
+  private final CloneGuard cloneGuard;
   private final Inventory inventory;
   private final TableRemedies remedies;
 
@@ -36,10 +38,12 @@ public final class TableFindings implements FindingSource {
   public TableFindings(
       @Reference BackendDirectory backends,
       @Reference ServerRegistry servers,
+      @Reference CloneGuard cloneGuard,
       @Reference Inventory inventory,
       @Reference TableRemedies remedies) {
     this.backends = backends;
     this.servers = servers;
+    this.cloneGuard = cloneGuard;
     this.inventory = inventory;
     this.remedies = remedies;
   }
@@ -59,7 +63,8 @@ public final class TableFindings implements FindingSource {
     List<Finding> findings = new ArrayList<>();
     for (TableCopies table : tables) {
       String subject = subject(table);
-      StringJoiner problem = new StringJoiner(" ").add(CopyDescriptions.problem(table));
+      StringJoiner problem =
+          new StringJoiner(" ").add(CopyDescriptions.problem(table, cloneGuard::openingProblem));
       boolean nameTaken = remedies.isNameTaken(table);
       if (nameTaken) {
         problem.add("It cannot be served while another table has its name.");

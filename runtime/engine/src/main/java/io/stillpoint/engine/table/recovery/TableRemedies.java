@@ -120,7 +120,9 @@ public final class TableRemedies {
       text.append(" Ends its swap, unless the swap continues for other tables of a group.");
     }
     for (String instance : table.unchecked()) {
-      text.append(" Wait for '%s' instead, unless it is gone for good.".formatted(instance));
+      text.append(
+          " Wait for '%s' instead, unless this deployment will never use it again."
+              .formatted(instance));
     }
     return text.toString();
   }

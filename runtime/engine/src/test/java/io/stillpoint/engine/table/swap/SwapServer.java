@@ -159,6 +159,7 @@ final class SwapServer implements AutoCloseable {
         new TableFindings(
             backends,
             deployment.servers,
+            deployment.cloneGuard,
             deployment.inventory,
             new TableRemedies(
                 backends,
