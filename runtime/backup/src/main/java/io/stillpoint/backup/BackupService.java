@@ -401,14 +401,17 @@ public final class BackupService implements AutoCloseable {
     return job;
   }
 
-  /** Rejects a store that the other running servers cannot reach. */
+  /**
+   * Rejects a store that the other running servers cannot reach, or that a clone must leave alone.
+   */
   public void requireSharedStore() {
     Optional<String> awaited = stores().awaitedStore();
     if (awaited.isPresent()) {
       throw new BackupException(awaited.get(), true, null);
     }
-    if (stores().settings().store().isPrivate()
-        && context.host().metadata().call(CoordinationStore::hasOtherServers)) {
+    if (!stores().settings().store().isPrivate()) {
+      context.requireNoClone();
+    } else if (context.host().metadata().call(CoordinationStore::hasOtherServers)) {
       throw new BackupException(
           "Several servers share the metadata store, but each has its own backup store. Set store= in "
               + BackupSettings.FILE

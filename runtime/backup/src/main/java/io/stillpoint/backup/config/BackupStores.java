@@ -175,7 +175,7 @@ public final class BackupStores {
               + location
               + "', but this server is configured for '"
               + current.text()
-              + "'.",
+              + "'. Set that store again, or run job:cancel.",
           true,
           null);
     }
