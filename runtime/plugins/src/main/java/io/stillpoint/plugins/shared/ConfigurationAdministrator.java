@@ -245,6 +245,12 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
             edit.unset().stream().filter(key -> !before.containsKey(key)));
     declared.requireNoLocalOwner(
         component, claimed.map(key -> key.substring(component.prefix().length())).toList());
+    for (String key : edit.unset()) {
+      if (!before.containsKey(key)) {
+        throw new AdminException(
+            key + " is not set by the deployment or by this server's files. Nothing was changed.");
+      }
+    }
     Map<String, String> after = SettingTexts.edited(before, edit, describeSettings());
     if (edit.remote()) {
       policy().checkChange(catalog.describe(component), before, after);
