@@ -48,6 +48,7 @@ public final class HomeMove extends ShellCommand {
       return moved + "Point home= or --database to it on any other servers.";
     }
     String unused = new RolloutOption().follow(require(jobService), rollout.get());
-    return moved + "Its connection is now in etc/. Any other servers write theirs when they start.";
+    return moved
+        + "Each server now owns its connection, in --database or else in a file that it writes to etc/.";
   }
 }
