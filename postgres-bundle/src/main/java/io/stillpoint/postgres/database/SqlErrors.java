@@ -201,6 +201,17 @@ public final class SqlErrors {
           false,
           e);
     }
+    String remedy = remedy(e);
+    if (remedy != null) {
+      return new DatabaseException(
+          "The "
+              + address.location()
+              + " cannot be opened: "
+              + remedy
+              + ". The instance retries automatically.",
+          true,
+          e);
+    }
     if (isTransient(e)) {
       return new DatabaseException(
           "The "

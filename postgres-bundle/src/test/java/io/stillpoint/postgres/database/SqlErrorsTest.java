@@ -2,6 +2,7 @@ package io.stillpoint.postgres.database;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.postgres.TestAddresses;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
 
@@ -11,5 +12,13 @@ class SqlErrorsTest {
   void outOfMemoryRemedyMentionsLockTable() {
     String remedy = SqlErrors.remedy(new SQLException("out of shared memory", "53200"));
     assertTrue(remedy.contains("max_locks_per_transaction"), remedy);
+  }
+
+  @Test
+  void doesNotCallReadOnlyDatabaseUnreachable() {
+    String message =
+        SqlErrors.connectionFailure(new SQLException("refused", "25006"), TestAddresses.of("any"))
+            .getMessage();
+    assertTrue(message.contains("it is read-only"), message);
   }
 }
