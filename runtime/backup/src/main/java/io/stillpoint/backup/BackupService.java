@@ -7,7 +7,6 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupJob.Kind;
 import io.stillpoint.backup.BackupJob.Parameter;
-import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.continuous.ContinuousBackups;
 import io.stillpoint.backup.continuous.LogPins;
@@ -413,9 +412,7 @@ public final class BackupService implements AutoCloseable {
       context.requireNoClone();
     } else if (context.host().metadata().call(CoordinationStore::hasOtherServers)) {
       throw new BackupException(
-          "Several servers share the metadata store, but each has its own backup store. Set store= in "
-              + BackupSettings.FILE
-              + " to a bucket or to the absolute path of a shared directory.");
+          "Several servers share the metadata store, but each has its own backup store. Set backup.store to a bucket or to the absolute path of a shared directory.");
     }
   }
 

@@ -166,7 +166,7 @@ public final class StoreFindings implements FindingSource {
             .toList();
     return missing.isEmpty()
         ? ""
-        : " Only the other history has these tables: %s. See backup:list and archive:list."
+        : " Only the other history has these tables: %s. Each is lost unless it has a finding of its own, a backup or an archive."
             .formatted(String.join(", ", missing));
   }
 

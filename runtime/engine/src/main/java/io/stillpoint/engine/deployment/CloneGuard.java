@@ -57,7 +57,7 @@ public final class CloneGuard {
     String home = metadata.home();
     return backends.admission().isAdmitted(home) || timelines.wasVerified(home)
         ? Optional.empty()
-        : Optional.of("The home instance '" + home + "' has not been admitted. See health:check.");
+        : Optional.of("The home instance '" + home + "' has not been admitted. See backend:list.");
   }
 
   static Optional<String> exclusion(InstanceRecord home, String instance) {

@@ -159,7 +159,7 @@ public final class HomeLocator {
   static ServiceException unverified(String home) {
     return new ServiceException(
         ErrorType.SERVICE_UNAVAILABLE,
-        "The home instance '" + home + "' has not been admitted. See health:check.");
+        "The home instance '" + home + "' has not been admitted. See backend:list.");
   }
 
   /** Makes the next lease look for a marker first. */

@@ -150,7 +150,7 @@ public final class TableOperations {
     String instance = requested == null ? settings.current().instanceFor(table) : requested;
     String remedy =
         requested == null
-            ? "Change place.<pattern>= or default= in etc/stillpoint.cfg"
+            ? "Change the setting place.<pattern> or default, whose owner setting:list shows"
             : "Choose another instance";
     checkPlacement(table, instance, remedy, deadline);
     return instance;

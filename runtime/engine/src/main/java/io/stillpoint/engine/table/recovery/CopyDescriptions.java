@@ -42,7 +42,8 @@ final class CopyDescriptions {
               .orElse("'%s' could not be checked; see instance:diag %<s.".formatted(instance)));
     }
     if (table.completeCopies().isEmpty() && table.unchecked().isEmpty()) {
-      text.add("No complete copy was found; restore a backup that has one.");
+      text.add(
+          "No complete copy was found. Unless the table was deleted on purpose, restore a backup that has one.");
     }
     return text.toString();
   }
