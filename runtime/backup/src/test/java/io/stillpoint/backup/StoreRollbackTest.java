@@ -9,7 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.admin.BackupSummary;
+import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.recovery.SavedEvidence;
 import io.stillpoint.backup.recovery.StoreTakeover;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.access.KeyRecovery;
 import io.stillpoint.engine.access.TestKeys;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.deployment.Metadata;
@@ -165,6 +169,16 @@ class StoreRollbackTest extends DeploymentsFixture {
     assertWaits(next);
 
     assertEquals(Set.of(kept), TestKeys.usable(next.keys));
+  }
+
+  @Test
+  void givesUpOnSavedStateIfStoreCannotBeOpened() {
+    BackupStores invalid = BackupStores.of(folder, Map.of("gzipLevel", "none"), null);
+    assertThrows(BackupException.class, invalid::store);
+
+    new SavedEvidence(
+            first.engine.host, invalid, new KeyRecovery(first.keys), TestKeys.evidence(first.keys))
+        .apply();
   }
 
   @Test
