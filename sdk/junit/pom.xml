@@ -65,7 +65,6 @@
                     <include name="bundles/3-engine/*"/>
                     <include name="bundles/4-entrances/stillpoint-http.jar"/>
                     <exclude name="bundles/*/*gogo*"/>
-                    <exclude name="bundles/*/stillpoint-plugins.jar"/>
                   </fileset>
                 </zip>
                 <copy todir="${project.build.outputDirectory}/META-INF">

@@ -9,7 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.admin.BackupSummary;
+import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.recovery.SavedEvidence;
 import io.stillpoint.backup.recovery.StoreTakeover;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.access.KeyRecovery;
 import io.stillpoint.engine.access.TestKeys;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.deployment.Metadata;
@@ -60,7 +64,7 @@ class StoreRollbackTest extends DeploymentsFixture {
   }
 
   @Test
-  void resumesAfterFailoverThatLosesTokenButStartsNoTimeline() {
+  void resumesAfterFailoverThatLosesOnlyToken() {
     Metadata metadata = first.engine.host.metadata();
     Bytes replicated = metadata.get(MetadataCollection.STORE_OWNER, "token").orElseThrow().value();
     first.saver.run();
@@ -71,7 +75,7 @@ class StoreRollbackTest extends DeploymentsFixture {
 
     backUp(first, "Music");
     archive(first, "Music");
-    assertEquals(Set.of(), first.engine.host.timelines().superseded(Set.of()));
+    assertEquals(1, first.engine.host.timelines().superseded(Set.of()).size());
   }
 
   @Test
@@ -83,7 +87,7 @@ class StoreRollbackTest extends DeploymentsFixture {
     awaitTakeover(first);
 
     assertEquals(List.of(lost), backupIds(first));
-    assertFalse(first.saver.revealsRollback(), "the new timeline has its own warning");
+    assertEquals(1, first.engine.host.timelines().superseded(Set.of()).size());
   }
 
   @Test
@@ -115,15 +119,17 @@ class StoreRollbackTest extends DeploymentsFixture {
   }
 
   @Test
-  void namesLostAccessKeyThatNoServerRemembers() throws IOException {
+  void restoresLostAccessKeyThatNoServerRemembers() throws IOException {
     key(first, "earlier");
     Path dump = dump();
-    key(first, "later");
+    String later = key(first, "later");
     BackupServer next = replaceServerAndHome(dump);
 
     awaitTakeover(next);
 
-    assertContains("access keys: later.", next.findings.findings().get(0).problem());
+    Remedies.applyRoutine(next.findings);
+    Remedies.applyRoutine(TestKeys.findings(next.engine.deployment, next.keys));
+    assertTrue(TestKeys.usable(next.keys).contains(later));
   }
 
   @Test
@@ -139,17 +145,17 @@ class StoreRollbackTest extends DeploymentsFixture {
   }
 
   @Test
-  void revealsRollbackToNewServerUntilRecover() throws IOException {
+  void startsTimelineForRollbackThatOnlyStoreShows() throws IOException {
     Path dump = dump();
     first.createTable("Later", 0, 1);
     BackupServer next = replaceServerAndHome(dump);
 
     awaitTakeover(next);
 
-    assertTrue(next.saver.revealsRollback());
+    assertTrue(next.engine.host.timelines().awaitsAcknowledgment("local"));
     assertContains("/Later", next.findings.findings().get(0).problem());
     Remedies.applyRoutine(next.findings);
-    assertFalse(next.saver.revealsRollback());
+    assertEquals(List.of(), next.findings.findings());
   }
 
   @Test
@@ -163,6 +169,16 @@ class StoreRollbackTest extends DeploymentsFixture {
     assertWaits(next);
 
     assertEquals(Set.of(kept), TestKeys.usable(next.keys));
+  }
+
+  @Test
+  void givesUpOnSavedStateIfStoreCannotBeOpened() {
+    BackupStores invalid = BackupStores.of(folder, Map.of("gzipLevel", "none"), null);
+    assertThrows(BackupException.class, invalid::store);
+
+    new SavedEvidence(
+            first.engine.host, invalid, new KeyRecovery(first.keys), TestKeys.evidence(first.keys))
+        .apply();
   }
 
   @Test
@@ -246,6 +262,17 @@ class StoreRollbackTest extends DeploymentsFixture {
 
     assertContains(
         "detached copy of " + first.service.deployment(), copy.saver.problem().orElse(""));
+  }
+
+  @Test
+  void keepsDetachedCopyWithoutTokenOutOfOriginalsStore() throws IOException {
+    BackupServer copy = startOn("copy", dump());
+    copy.engine.host.metadata().delete(MetadataCollection.STORE_OWNER, "token");
+
+    copy.engine.deployment.id.renew(TestEngine.deadline());
+    copy.saver.run();
+
+    assertContains("detached copy", copy.saver.problem().orElse(""));
   }
 
   @Test

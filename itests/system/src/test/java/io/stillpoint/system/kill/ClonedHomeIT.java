@@ -125,6 +125,19 @@ class ClonedHomeIT {
   }
 
   @Test
+  @Tag("ci")
+  void explainsWhatWaitsForTheDecision() throws Exception {
+    try (ServerProcess staging = startOnClone("pg")) {
+      for (String command : List.of("recover", "instance:diag other")) {
+        String output = staging.shell(command);
+        assertTrue(output.contains("until deployment/clone is decided"), output);
+      }
+      String refusal = staging.shell("backup:create Orders");
+      assertTrue(refusal.startsWith("1\n") && refusal.contains("may be a clone"), refusal);
+    }
+  }
+
+  @Test
   void takesOverOnceTheMoveIsConfirmed() throws Exception {
     try (ServerProcess moved = startOnClone("pg");
         DynamoDbClient sdk = Workloads.connect(moved)) {

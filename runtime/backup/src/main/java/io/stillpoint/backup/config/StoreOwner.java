@@ -97,7 +97,9 @@ public final class StoreOwner {
   /** Starts a term, which excludes the other history. Does nothing if a token has changed. */
   public void takeOver(BackupStore store, StoreAccess.Forked seen) {
     Reading reading = read(store);
-    if (judge(store, reading).equals(seen)) {
+    if (judge(store, reading) instanceof StoreAccess.Forked now
+        && now.own().equals(seen.own())
+        && now.stored().equals(seen.stored())) {
       replace(store, reading, Math.max(seen.own().term(), seen.stored().term()) + 1);
     }
   }
@@ -130,7 +132,10 @@ public final class StoreOwner {
       if (isolation.isPresent()) {
         return new StoreAccess.Isolated(isolation.get());
       }
-      for (String former : own.deployments()) {
+      // A clone can be older than the first token.
+      Set<String> formerIds = new HashSet<>(host.originalDeployments());
+      formerIds.addAll(own.deployments());
+      for (String former : formerIds) {
         if (!former.equals(reading.deployment()) && storedToken(store, former).isPresent()) {
           return new StoreAccess.Detached(former);
         }

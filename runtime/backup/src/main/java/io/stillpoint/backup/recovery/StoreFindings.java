@@ -145,8 +145,7 @@ public final class StoreFindings implements FindingSource {
             .toList();
     return missing.isEmpty()
         ? ""
-        : (" Only the other history has these access keys: %s. Run recover on a server that has"
-                + " seen them, or replace them with key:create.")
+        : " Only the other history has these access keys: %s. After the takeover, recover restores those that the master key decrypts."
             .formatted(String.join(", ", missing));
   }
 
@@ -166,7 +165,7 @@ public final class StoreFindings implements FindingSource {
             .toList();
     return missing.isEmpty()
         ? ""
-        : " Only the other history has these tables: %s. See backup:list and archive:list."
+        : " Only the other history has these tables: %s. Each is lost unless it has a finding of its own, a backup or an archive."
             .formatted(String.join(", ", missing));
   }
 
@@ -175,6 +174,7 @@ public final class StoreFindings implements FindingSource {
       throw new AdminException(
           "Another copy has just written to the backup store. Stop it, and run recover again.");
     }
+    saver.rememberLostKeys(store);
     forks.forEach(store::delete);
     saver.run();
   }

@@ -133,6 +133,11 @@ public final class KeyRing {
     return state != null;
   }
 
+  /** See {@link DeploymentStore#hasJoined}. */
+  public boolean knowsRevocations() {
+    return records.hasJoined();
+  }
+
   /** Returns whether the server was started with {@code --no-auth}. */
   public boolean isNoAuth() {
     return options.noAuth();
@@ -419,6 +424,15 @@ public final class KeyRing {
     } catch (AdminException e) {
       return Optional.of(Throwables.message(e));
     }
+  }
+
+  /** Notes keys that another server has seen. Those without a row then count as lost. */
+  void addSeen(List<StoredKey> genuine) {
+    locked(
+        deadline -> {
+          remember(genuine);
+          return load(deadline);
+        });
   }
 
   /** Stores a lost key again, unless it is back or revoked. Fails if another key has its name. */

@@ -59,8 +59,12 @@ public interface DeploymentTarget {
    */
   List<Declaration> configured();
 
-  /** Lets a starting server become ready, because it has tried to catch up. Idempotent. */
-  void finishStart();
+  /**
+   * Lets a starting server become ready, because it has tried to catch up. Idempotent.
+   *
+   * @param beforeReady runs once the instances have opened, even if the start has finished before
+   */
+  void finishStart(Runnable beforeReady);
 
   /**
    * Returns whether a declaration is the last that this server has applied under its key, and was

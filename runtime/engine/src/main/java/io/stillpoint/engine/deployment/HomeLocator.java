@@ -161,7 +161,7 @@ public final class HomeLocator {
   }
 
   static String notAdmitted(String home) {
-    return "The home instance '" + home + "' has not been admitted. See health:check.";
+    return "The home instance '" + home + "' has not been admitted. See backend:list.";
   }
 
   /** Makes the next lease look for a marker first. */

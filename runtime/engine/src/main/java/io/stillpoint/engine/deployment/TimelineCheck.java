@@ -128,6 +128,23 @@ final class TimelineCheck {
     return pending("An operator has chosen its database.");
   }
 
+  /** Ends a timeline because of outside evidence of a rollback, unless it has ended already. */
+  Verdict endAfterRollback(String timeline) {
+    VersionedRow row = readRow();
+    if (row != null) {
+      Reading reading = read(row);
+      InstanceRecord expected = reading.expected();
+      History found = reading.entry().history();
+      if (found != null
+          && found.continues(expected.history())
+          && found.current().id().equals(timeline)
+          && isRegisteredAddress(expected)) {
+        return verifyRollback(reading);
+      }
+    }
+    return verify();
+  }
+
   /** Acknowledges the rollbacks that this server has reported, and returns the new record. */
   InstanceRecord acknowledge(Timeline rollback) {
     VersionedRow row = readRow();
@@ -162,6 +179,7 @@ final class TimelineCheck {
       reading.entry().replace(next.history(), now(), deadline);
     }
     register(reading, next);
+    servers.expectNewReports();
     return next;
   }
 
@@ -361,6 +379,9 @@ final class TimelineCheck {
   private History branch(Reading reading, Cause cause) {
     History next = reading.expected().history().branch(reading.entry().history(), cause, now());
     reading.entry().replace(next, now(), deadline);
+    if (isHome()) {
+      servers.expectNewReports();
+    }
     peers.end();
     return next;
   }

@@ -232,7 +232,7 @@ public final class ConfigurationReconciler implements ConfigurationFiles {
   }
 
   /** See {@link DeploymentTarget#finishStart}. */
-  public void finishStart() {
+  public void finishStart(Runnable beforeReady) {
     if (starting) {
       reconcile();
       Wait.until(
@@ -240,8 +240,9 @@ public final class ConfigurationReconciler implements ConfigurationFiles {
           WAIT_INTERVAL,
           () -> inEffect().values().stream().noneMatch(this::isOpening));
       starting = false;
-      startup.close();
     }
+    beforeReady.run();
+    startup.close();
   }
 
   private boolean isOpening(Definition definition) {

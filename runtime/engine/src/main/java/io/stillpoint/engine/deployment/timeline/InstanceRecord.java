@@ -118,7 +118,8 @@ public record InstanceRecord(
   public Optional<String> exclusion(String instance) {
     if (move != null) {
       return Optional.of(
-          "The instance '%s' is not used. %s Run recover.".formatted(instance, MAY_BE_CLONE));
+          "The instance '%s' is not used until deployment/clone is decided. %s Run recover."
+              .formatted(instance, MAY_BE_CLONE));
     }
     return disowned.contains(instance)
         ? Optional.of(
