@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.format.item.Strings;
 import io.stillpoint.protocol.error.ErrorType;
@@ -51,6 +52,9 @@ public final class JsonReader {
 
   private static final JsonFactory FACTORY =
       JsonFactory.builder()
+          // The default pool is a thread local. In a thread of the framework, which activates the
+          // components, it would keep a replaced bundle's class loader in memory.
+          .recyclerPool(JsonRecyclerPools.newConcurrentDequePool())
           // Clients choose the names, so interning them would grow the symbol table without bound.
           .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
