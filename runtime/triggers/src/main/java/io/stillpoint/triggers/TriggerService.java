@@ -91,7 +91,7 @@ public final class TriggerService implements Triggers {
   @Override
   public List<Summary> list() {
     return AdminErrors.translate(STATUS_COMMAND, catalog::list).stream()
-        .map(status -> status.summarizeWithJob(host.clock().instant()))
+        .map(status -> status.summarizeWithJob(host.clock().instant(), host.isolation()))
         .toList();
   }
 

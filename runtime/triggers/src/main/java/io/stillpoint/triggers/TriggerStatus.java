@@ -29,8 +29,15 @@ record TriggerStatus(
 
   private static final Duration EXPIRY_WARNING = StreamDefinition.RETENTION.dividedBy(2);
 
-  /** Includes what only the runner knows, such as a stall. */
-  Summary summarizeWithJob(Instant now) {
+  /**
+   * Includes what only the runner knows, such as a stall.
+   *
+   * @param isolation why this server runs no trigger
+   */
+  Summary summarizeWithJob(Instant now, Optional<String> isolation) {
+    if (isolation.isPresent()) {
+      return summarize(now, known -> isolation.map(reason -> "It is waiting. " + reason));
+    }
     return summarize(
         now,
         known ->

@@ -132,6 +132,8 @@ class ClonedHomeIT {
         String output = staging.shell(command);
         assertTrue(output.contains("until deployment/clone is decided"), output);
       }
+      String triggers = staging.shell("trigger:list");
+      assertTrue(triggers.contains("may be a clone"), triggers);
       String refusal = staging.shell("backup:create Orders");
       assertTrue(refusal.startsWith("1\n") && refusal.contains("may be a clone"), refusal);
     }
