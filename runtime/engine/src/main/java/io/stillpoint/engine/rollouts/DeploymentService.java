@@ -59,8 +59,11 @@ public final class DeploymentService implements Deployment, HealthCheck {
   private static final Duration EVIDENCE_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration JOB_LEASE = Duration.ofSeconds(20);
 
-  /** Lets a command follow one that has just failed, even if its job must be claimed again. */
-  private static final Duration ROLLOUT_WAIT = JOB_LEASE.multipliedBy(2);
+  /**
+   * Lets a command follow one that has just failed. The servers first revert that one, and a busy
+   * server needs seconds to verify a large jar.
+   */
+  private static final Duration ROLLOUT_WAIT = Duration.ofSeconds(40);
 
   private final BackendDirectory backends;
   private final Metadata metadata;

@@ -114,11 +114,12 @@ public final class DeclaredPlugins {
         "Check " + bundle,
         () -> {
           Source declared = store.stateOf(bundle).declared();
+          if (declared instanceof Source.Shipped && copies.isShipped(bundle)) {
+            return Plugin.shipped(bundle);
+          }
           Optional<PluginJar> jar = plugins.read(bundle, declared);
           if (jar.isEmpty()) {
             return Plugin.absent(bundle);
-          } else if (declared instanceof Source.Shipped) {
-            return Plugin.shipped(bundle);
           }
           copier.accept(jar.get().file());
           return declarationOf(jar.get());
@@ -168,13 +169,12 @@ public final class DeclaredPlugins {
     }
   }
 
-  private Source sourceOf(Plugin plugin, @Nullable Path file)
-      throws RejectedJarException, IOException {
+  private Source sourceOf(Plugin plugin, @Nullable Path file) throws RejectedJarException {
     return switch (plugin.origin()) {
       case JAR -> store.add(copies.copyTrusted(Objects.requireNonNull(file)));
       case NONE -> Source.ABSENT;
       case SHIPPED -> {
-        if (plugins.read(plugin.bundle(), Source.SHIPPED).isEmpty()) {
+        if (!copies.isShipped(plugin.bundle())) {
           throw new RejectedJarException(
               "This server's distribution has no " + plugin.bundle() + ".");
         }
