@@ -47,6 +47,7 @@ class SharedKeysIT {
           "the server without the master key is not ready",
           () -> ApiRequest.exchange(HttpRequest.newBuilder(second.endpoint())).statusCode() == 503);
 
+      Files.createDirectories(b.resolve("keys"));
       Files.copy(a.resolve("keys/master.key"), b.resolve("keys/master.key"));
       await("OK", signed);
 
