@@ -91,7 +91,21 @@ record RecordRows(Metadata metadata, RecordSignatures signatures) {
     read.revision()
         .filter(old -> old.exists() && !old.id().equals(next.id()))
         .ifPresent(this::deleteSignature);
+    signAgainIfLost(sensitive(next, value), signer);
     return true;
+  }
+
+  /** A failover between the two writes can lose the signature, and still accept the record. */
+  private void signAgainIfLost(SensitiveRecord written, Consumer<List<SensitiveRecord>> signer) {
+    try {
+      // In this order, because a server that replaces the record deletes its signature afterward.
+      if (signatures.findProblem(written).isPresent()
+          && read().sensitive().equals(Optional.of(written))) {
+        signer.accept(List.of(written));
+      }
+    } catch (StorageException | ServiceException e) {
+      LOG.debug("Cannot check the signature; recover reports a missing one: {}", e.getMessage());
+    }
   }
 
   /** Keeps a server that has no later copy, such as a new one, from accepting a revision. */

@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -77,6 +78,26 @@ class RecordRollbackTest {
     server("first").tryRead();
     assertEquals(Set.of("newer"), operators(server("new")), "[OPS-22/descendant]");
     assertEquals(List.of(), offered(first));
+  }
+
+  @Test
+  void signsAgainIfFailoverLosesOnlySignature() throws IOException {
+    RecordSignatures signatures = TestKeys.signatures(engine.deployment, ring("first"));
+    RecordRows rows = new RecordRows(metadata, signatures);
+    Revision next = first.known().next(first.known().content());
+    AtomicBoolean failsOver = new AtomicBoolean(true);
+
+    rows.tryReplace(
+        rows.read(),
+        next,
+        records -> {
+          signatures.sign(records);
+          if (failsOver.getAndSet(false)) {
+            signatures.revoke(records.get(0).key());
+          }
+        });
+
+    assertEquals(next, server("new").read());
   }
 
   @Test
