@@ -3,112 +3,31 @@ package io.stillpoint.system.kill;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.fixtures.postgres.ReplicatedPair;
-import io.stillpoint.tck.history.load.WorkloadSchema;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
-import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
-import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
 /** Fails the home over to a PostgreSQL standby that lacks at least the last four seconds. */
-@Tag("failover")
-@Tag("BKP-12")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class AsyncFailoverIT {
-  private static final String TABLE = "Orders";
+class AsyncFailoverIT extends FailoverCases {
   private static final Duration LAG = Duration.ofSeconds(4);
 
-  /** The archiver relies on its last check of the store's owner for a few seconds. */
-  private static final Duration PAST_OWNER_CHECK = Duration.ofSeconds(15);
-
-  private final RingSteps steps = new RingSteps();
-  private ReplicatedPair pair;
-  private ServerProcess server;
-  private DynamoDbClient sdk;
-  private Instant beforeLag;
   private Instant duringLag;
-  private Instant afterFailover;
 
-  @BeforeAll
-  void failOverAndAwaitArchiving(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
-      throws Exception {
-    pair = ReplicatedPair.startSynchronous();
-    server = ServerProcess.start(folder.resolve("server"), configuration(folder));
-    sdk = Workloads.connect(server);
-    steps.createPlainTable(sdk, TABLE);
-    steps.setRecovery(sdk, TABLE, true);
-    steps.awaitRestorable(sdk, TABLE, Instant.EPOCH);
-    beforeLag = put("replicated");
-
-    pair.stopReplication();
+  @Override
+  void whileStandbyLags() throws Exception {
     duringLag = put("lost");
     server.command("backup:create", TABLE, "--name", "during-lag");
     steps.awaitRestorable(sdk, TABLE, duringLag.plus(LAG));
-    pair.primary().crash();
-    pair.promote();
-
-    afterFailover = put("new");
-    steps.log("failed over");
-    steps.awaitRestorable(sdk, TABLE, afterFailover.plus(PAST_OWNER_CHECK));
-    steps.log("archiving has resumed");
-  }
-
-  private Map<String, List<String>> configuration(Path folder) {
-    return Map.of(
-        "io.stillpoint.postgres-main.cfg",
-        List.of(
-            "instance=main",
-            "host=localhost,localhost",
-            "port=" + pair.primary().port() + "," + pair.standby().port(),
-            "database=postgres",
-            "user=postgres",
-            "sslMode=disable"),
-        "stillpoint.cfg",
-        List.of("home=main", "default=main"),
-        "io.stillpoint.backup.cfg",
-        List.of("store=" + folder.resolve("store")));
-  }
-
-  @AfterAll
-  void stop() throws Exception {
-    for (AutoCloseable started : new AutoCloseable[] {sdk, server, pair}) {
-      if (started != null) {
-        started.close();
-      }
-    }
-  }
-
-  @Test
-  void restoresTimeThatBothTimelinesShare() throws Exception {
-    assertEquals(Set.of("replicated"), restore(beforeLag, "Shared"));
   }
 
   @Test
   void restoresWriteThatFailoverHasLost() throws Exception {
     assertEquals(Set.of("replicated", "lost"), restore(duringLag, "Lost"));
-  }
-
-  @Test
-  void restoresTimeBeforeArchivingResumed() throws Exception {
-    assertEquals(Set.of("replicated", "new"), restore(afterFailover, "New"));
   }
 
   @Test
@@ -121,11 +40,6 @@ class AsyncFailoverIT {
     assertEquals(Set.of("replicated", "lost"), keys(steps.scan(sdk, "FromBackup")));
   }
 
-  @Test
-  void backsUpNewTimeline() throws Exception {
-    assertEquals(Set.of("replicated", "new"), keys(steps.backUpAndRestore(sdk, TABLE, () -> {})));
-  }
-
   /** Runs last, because the other tests must pass without an operator. */
   @Test
   @Order(Integer.MAX_VALUE)
@@ -135,32 +49,5 @@ class AsyncFailoverIT {
     assertTrue(applied.contains("store/backups"), applied);
     String again = server.command("recover");
     assertTrue(again.contains("Nothing needs recovery."), again);
-  }
-
-  /** Returns a time in whole milliseconds that follows this write, and precedes the next. */
-  private Instant put(String key) throws Exception {
-    AttributeValue value = AttributeValue.fromS(key);
-    var item = Map.of(WorkloadSchema.HASH, value, WorkloadSchema.RANGE, value);
-    steps.retry(key + " is written", () -> sdk.putItem(put -> put.tableName(TABLE).item(item)));
-    Instant time = Instant.now().truncatedTo(ChronoUnit.MILLIS).plusMillis(1);
-    Workloads.await("the millisecond has ended", () -> Instant.now().isAfter(time));
-    return time;
-  }
-
-  private Set<String> restore(Instant time, String target) throws Exception {
-    sdk.restoreTableToPointInTime(
-        request -> request.sourceTableName(TABLE).targetTableName(target).restoreDateTime(time));
-    steps.retryUntil(
-        target + " is active",
-        () ->
-            sdk.describeTable(d -> d.tableName(target)).table().tableStatus()
-                == TableStatus.ACTIVE);
-    return keys(steps.scan(sdk, target));
-  }
-
-  private static Set<String> keys(Set<Map<String, AttributeValue>> items) {
-    return items.stream()
-        .map(item -> item.get(WorkloadSchema.HASH).s())
-        .collect(Collectors.toSet());
   }
 }
