@@ -10,9 +10,7 @@ import java.net.ConnectException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -51,7 +49,8 @@ class NewServerAfterRestoreIT {
       copy(database, dump);
       first.start();
       first.command("key:revoke old; key:create successor");
-      Workloads.await("the state is saved", () -> isSaved("successor"));
+      Workloads.await(
+          "the state is saved", () -> TestDeployment.isSaved(folder.resolve("store"), "successor"));
       first.stop();
     }
     copy(dump, database);
@@ -111,20 +110,6 @@ class NewServerAfterRestoreIT {
           }
         });
     return body.get();
-  }
-
-  private static boolean isSaved(String text) throws IOException {
-    try (DirectoryStream<Path> states =
-        Files.newDirectoryStream(folder.resolve("store/deployments"), "*.json")) {
-      for (Path state : states) {
-        if (Files.readString(state).contains(text)) {
-          return true;
-        }
-      }
-      return false;
-    } catch (NoSuchFileException e) {
-      return false;
-    }
   }
 
   private static void configure(Path data, String setting) throws IOException {

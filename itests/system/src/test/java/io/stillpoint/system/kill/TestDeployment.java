@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
@@ -109,19 +111,30 @@ final class TestDeployment implements AutoCloseable {
 
   /** Copies the home's database while the servers are stopped. */
   void backUpHome() throws Exception {
-    copyDatabase(home, homeBackup);
+    stopAndCopy(home, homeBackup);
+    startServers();
   }
 
   void restoreHome() throws Exception {
-    copyDatabase(homeBackup, home);
+    stopAndCopy(homeBackup, home);
+    startServers();
   }
 
-  private void copyDatabase(String from, String to) throws Exception {
+  /** Restores the home, leaves the servers stopped, and starts one with an empty data folder. */
+  ServerProcess restoreHomeForNewServer() throws Exception {
+    stopAndCopy(homeBackup, home);
+    return join();
+  }
+
+  private void stopAndCopy(String from, String to) throws Exception {
     for (ServerProcess server : servers) {
       server.stop();
     }
     TestServer.dropDatabase(to);
     TestServer.execute("postgres", "CREATE DATABASE " + to + " TEMPLATE " + from);
+  }
+
+  private void startServers() throws Exception {
     for (ServerProcess server : servers) {
       server.start();
     }
@@ -200,6 +213,21 @@ final class TestDeployment implements AutoCloseable {
               .orElse("none"));
     }
     return versions;
+  }
+
+  /** Returns whether the saved state in a backup store contains a text. */
+  static boolean isSaved(Path store, String text) throws IOException {
+    try (DirectoryStream<Path> states =
+        Files.newDirectoryStream(store.resolve("deployments"), "*.json")) {
+      for (Path state : states) {
+        if (Files.readString(state).contains(text)) {
+          return true;
+        }
+      }
+      return false;
+    } catch (NoSuchFileException e) {
+      return false;
+    }
   }
 
   /** Returns a server's audit trail. */

@@ -143,22 +143,7 @@ class TriggerIT {
   void restoredHomeNeitherRevivesDeletedTriggerNorLosesNewOne() throws Exception {
     try (TestDeployment deployment = new TestDeployment(folder)) {
       ServerProcess server = deployment.join();
-      createTable(server, "Orders");
-      server.command(
-          "instance:add other --backend postgres user=postgres database="
-              + deployment.vendorDatabase
-              + " "
-              + deployment.vendorAccess());
-      server.command("swap:start Orders --to other");
-      server.command("swap:status Orders --wait");
-      server.command("swap:finish Orders");
-      server.command("trigger:create Orders --url " + second.url());
-      deployment.backUpHome();
-      server.command("trigger:delete Orders");
-      create(server, "");
-      function.down = true;
-      write(server, 2);
-
+      replaceTriggerAfterBackupOfHome(deployment, server);
       deployment.restoreHome();
       function.down = false;
       write(server, 2);
@@ -166,6 +151,47 @@ class TriggerIT {
       awaitAll();
       assertEquals(List.of(), second.processed);
     }
+  }
+
+  @Test
+  @Tag("OPS-22")
+  @Tag("slow")
+  void newServerOnRestoredHomeNeverRunsDeletedTrigger() throws Exception {
+    try (TestDeployment deployment = new TestDeployment(folder)) {
+      Path store = folder.resolve("store");
+      ServerProcess server = deployment.join();
+      server.command("setting:set backup.store=" + store);
+      replaceTriggerAfterBackupOfHome(deployment, server);
+      server.command("backup:create Orders");
+      await("the saved state", () -> TestDeployment.isSaved(store, function.url()));
+
+      ServerProcess replacement = deployment.restoreHomeForNewServer();
+      function.down = false;
+      write(replacement, 2);
+
+      awaitAll();
+      assertEquals(List.of(), second.processed);
+    }
+  }
+
+  /** Leaves two undelivered records in a table that is not on the home. */
+  private void replaceTriggerAfterBackupOfHome(TestDeployment deployment, ServerProcess server)
+      throws Exception {
+    createTable(server, "Orders");
+    server.command(
+        "instance:add other --backend postgres user=postgres database="
+            + deployment.vendorDatabase
+            + " "
+            + deployment.vendorAccess());
+    server.command("swap:start Orders --to other");
+    server.command("swap:status Orders --wait");
+    server.command("swap:finish Orders");
+    server.command("trigger:create Orders --url " + second.url());
+    deployment.backUpHome();
+    server.command("trigger:delete Orders");
+    create(server, "");
+    function.down = true;
+    write(server, 2);
   }
 
   @Test
