@@ -248,7 +248,7 @@ class ConsoleIT {
       browser.screenshot("plugin-" + action.toLowerCase(Locale.ROOT));
       browser.click(action);
       if (action.equals("Stop")) {
-        browser.awaitText("Running Verify Drain requests Stop Install");
+        browser.awaitText("Running Verify Drain requests Stop Apply");
         System.setProperty(FaultyBackend.RELEASE, "true");
       }
       String title = action.equals("Uninstall") ? "Apply the removal of" : action;
