@@ -276,6 +276,19 @@ class StoreRollbackTest extends DeploymentsFixture {
   }
 
   @Test
+  void keepsDetachedCopyOutOfStoreThatOriginalHasNotUsedYet() throws IOException {
+    BackupServer copy = startOn("copy", dump());
+    first.saver.close();
+    copy.engine.deployment.id.renew(TestEngine.deadline());
+    copy.engine.host.metadata().delete(MetadataCollection.STORE_OWNER, "token");
+    first.service.stores().store().delete("deployments/" + first.service.deployment() + ".owner");
+
+    copy.saver.run();
+
+    assertContains("setting:set backup.store", copy.saver.problem().orElse(""));
+  }
+
+  @Test
   void hasNoFindingAboutDeploymentThatSharesStore() {
     BackupServer neighbor = start("neighbor");
     createAndBackUp(neighbor, "Other", 1);

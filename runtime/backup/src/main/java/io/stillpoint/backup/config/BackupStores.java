@@ -138,8 +138,11 @@ public final class BackupStores {
 
   /** Returns whether the deployment declares a store, and this server still has the default one. */
   public boolean lacksDeclaredStore() {
-    return !storeIsSet
-        && deployment != null
+    return !storeIsSet && isStoreDeclared();
+  }
+
+  boolean isStoreDeclared() {
+    return deployment != null
         && deployment
                 .known()
                 .content()

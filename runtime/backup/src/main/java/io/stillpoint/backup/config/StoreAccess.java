@@ -21,14 +21,27 @@ public sealed interface StoreAccess {
    */
   record Isolated(String reason) implements StoreAccess {}
 
-  /** This deployment was detached from the one that uses the store, and has its table IDs. */
-  record Detached(String original) implements StoreAccess {
-    /** Returns the cause and the remedy, for the operator. */
-    public String describe() {
-      return ("Backups and archives have stopped: this deployment is a detached copy of %s, which"
-              + " uses the same backup store. Give this one a store of its own. If the original"
-              + " is gone for good, run backup:delete --deployment %s instead.")
-          .formatted(original, original);
+  /**
+   * This deployment is a detached clone, and the store is or may be that of its original, which has
+   * the same table IDs.
+   *
+   * @param problem the cause and the remedy, for the operator
+   */
+  record Detached(String problem) implements StoreAccess {
+    static Detached sharingWith(String original) {
+      return new Detached(
+          ("Backups and archives have stopped: this deployment is a detached copy of %s, which"
+                  + " uses the same backup store. Give this one a store of its own. If the original"
+                  + " is gone for good, run backup:delete --deployment %s instead.")
+              .formatted(original, original));
+    }
+
+    static Detached withUnconfirmedStore() {
+      return new Detached(
+          "Backups and archives have stopped: this deployment is a detached copy, and "
+              + BackupSettings.FILE
+              + " may name the original's backup store. Remove the store from that file, and choose"
+              + " this deployment's own with setting:set backup.store.");
     }
   }
 }

@@ -132,19 +132,32 @@ public final class StoreOwner {
       if (isolation.isPresent()) {
         return new StoreAccess.Isolated(isolation.get());
       }
-      // A clone can be older than the first token.
-      Set<String> formerIds = new HashSet<>(host.originalDeployments());
-      formerIds.addAll(own.deployments());
-      for (String former : formerIds) {
-        if (!former.equals(reading.deployment()) && storedToken(store, former).isPresent()) {
-          return new StoreAccess.Detached(former);
-        }
+      Optional<StoreAccess.Detached> detached = compareWithOriginals(store, reading);
+      if (detached.isPresent()) {
+        return detached.get();
       }
     }
     boolean hasToken = own.equals(stored) || own.isAfter(stored);
     return stored.equals(OwnerToken.NONE) || (hasToken && !reading.newTimeline())
         ? new StoreAccess.Owned()
         : new StoreAccess.Forked(own, stored, reading.newTimeline());
+  }
+
+  private Optional<StoreAccess.Detached> compareWithOriginals(BackupStore store, Reading reading) {
+    Set<String> originals = new HashSet<>(host.originalDeployments());
+    originals.addAll(reading.own().deployments());
+    originals.remove(reading.deployment());
+    for (String original : originals) {
+      if (storedToken(store, original).isPresent()) {
+        return Optional.of(StoreAccess.Detached.sharingWith(original));
+      }
+    }
+    // An original that has never used its store has left no token by which to recognize it. The
+    // detachment has removed a declared store, but it could not change a copied file.
+    boolean unused = reading.row().isEmpty() && reading.stored().equals(OwnerToken.NONE);
+    return !originals.isEmpty() && unused && !stores.isStoreDeclared()
+        ? Optional.of(StoreAccess.Detached.withUnconfirmedStore())
+        : Optional.empty();
   }
 
   private void requireOwned(StoreAccess access) {
@@ -158,7 +171,7 @@ public final class StoreOwner {
     }
     throw new BackupException(
         access instanceof StoreAccess.Detached detached
-            ? detached.describe()
+            ? detached.problem()
             : "Backups and archives are waiting: the home instance was rolled back, or another copy"
                 + " of this deployment uses the backup store. After a rollback they resume within a"
                 + " minute. Run recover.",

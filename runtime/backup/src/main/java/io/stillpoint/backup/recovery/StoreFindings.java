@@ -70,7 +70,7 @@ public final class StoreFindings implements FindingSource {
     if (access instanceof StoreAccess.Isolated) {
       return List.of();
     } else if (access instanceof StoreAccess.Detached detached) {
-      return List.of(new Finding(SUBJECT, detached.describe(), List.of()));
+      return List.of(new Finding(SUBJECT, detached.problem(), List.of()));
     }
     List<String> forks = Fork.keys(store, host.deploymentId());
     List<SavedState> lost = new ArrayList<>();
