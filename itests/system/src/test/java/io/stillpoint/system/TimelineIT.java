@@ -284,9 +284,22 @@ class TimelineIT {
         new TestTable(second.client, "Music").put(key("served"));
       }
       try (Server second = new Server("second", config).awaitExtra()) {
-        TestTable.withHashKey(first.client, "Orders");
+        Waits.until("the second server has reported 'extra'", () -> tryCreateOrders(first));
         second.put(0, 1);
       }
+    }
+  }
+
+  /** A server serves an instance just before it reports so. An SDK would retry this 503. */
+  private static boolean tryCreateOrders(Server server) {
+    try {
+      TestTable.withHashKey(server.client, "Orders");
+      return true;
+    } catch (DynamoDbException e) {
+      if (e.statusCode() == 503 && e.getMessage().contains("Not every server")) {
+        return false;
+      }
+      throw e;
     }
   }
 
