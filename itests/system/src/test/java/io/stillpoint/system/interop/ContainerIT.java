@@ -164,7 +164,7 @@ class ContainerIT {
 
     // What the kubelet does when it mounts a volume again.
     image.shell(
-        "test -d a/keys -a -d b/keys && chmod -R g+rwX a && find a -type d -exec chmod g+s {} +");
+        "test -f a/data/state.json -a -f b/data/state.json && chmod -R g+rwX a && find a -type d -exec chmod g+s {} +");
     for (Container pod : List.of(startPod("a", 10001, database), startPod("c", 10001, database))) {
       try (DynamoDbClient client = pod.client(SECRET)) {
         assertEquals("UnrecognizedClientException", outcome(client));
