@@ -53,6 +53,7 @@ class RolloutIT {
       deployment.join();
     }
     awaitHealthy();
+    succeeds(deployment.local(0, "setting:set rollout.canaryMillis=0"));
     administrator = deployment.newOperator("ada --role administrator --read-items --install-code");
     CountingLoad.createTable(deployment.servers.get(0));
     deployment.release("1.0.0", 1, "");

@@ -61,4 +61,7 @@ public interface InstanceControl {
    * @throws IllegalStateException if they are already suspended
    */
   Suspension suspend(String instance);
+
+  /** Returns the time limits in effect, which may change at any time. Does not block. */
+  RolloutSettings timeLimits();
 }

@@ -3,6 +3,7 @@ package io.stillpoint.engine.backend;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.InstanceControl;
+import io.stillpoint.engine.admin.RolloutSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import java.time.Duration;
 import java.util.List;
@@ -88,5 +89,10 @@ public final class DirectoryInstanceControl implements InstanceControl {
         suspension.close();
       }
     };
+  }
+
+  @Override
+  public RolloutSettings timeLimits() {
+    return settings.current().rollouts();
   }
 }

@@ -8,6 +8,7 @@ import static io.stillpoint.support.config.SettingTypes.millis;
 import static io.stillpoint.support.config.SettingTypes.nonEmptyListOf;
 import static io.stillpoint.support.config.SettingTypes.secret;
 
+import io.stillpoint.engine.admin.RolloutSettings;
 import io.stillpoint.server.config.ServerKeys;
 import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.support.config.Setting;
@@ -52,6 +53,7 @@ public record EngineSettings(
     boolean instantTables,
     int streamShards,
     QuotaSettings quotas,
+    RolloutSettings rollouts,
     List<Placement> placements,
     Map<String, List<Placement>> groups) {
   /** Selects requests other than control-plane changes and denials, which are always recorded. */
@@ -65,7 +67,8 @@ public record EngineSettings(
   public static final SettingsSchema SCHEMA =
       new SettingsSchema(SettingsSchema.EmptyValue.PARSED)
           .include(ServerKeys.SCHEMA)
-          .include(QuotaSettings.SCHEMA);
+          .include(QuotaSettings.SCHEMA)
+          .include(RolloutSettings.SCHEMA);
 
   private static final Setting<List<String>> GROUP =
       SCHEMA
@@ -197,6 +200,7 @@ public record EngineSettings(
         values.get(INSTANT_TABLES),
         values.get(STREAM_SHARDS),
         QuotaSettings.parse(values),
+        RolloutSettings.parse(values),
         parsePlacements(values),
         parseGroups(values));
   }
