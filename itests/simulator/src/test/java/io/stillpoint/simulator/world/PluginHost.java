@@ -4,12 +4,12 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Declaration.Plugin;
 import io.stillpoint.engine.admin.DeploymentTarget;
+import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.support.concurrent.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -68,8 +68,8 @@ public final class PluginHost implements DeploymentTarget {
   }
 
   @Override
-  public Optional<String> failedUpdate(Declaration applied) {
-    return Optional.empty();
+  public PluginStanding standing(Declaration applied) {
+    return new PluginStanding.Settled();
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.stillpoint.engine.admin;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
@@ -72,8 +71,8 @@ public interface DeploymentTarget {
    */
   boolean hasApplied(Declaration declaration);
 
-  /** Returns why this server has rolled a plugin back during its probation. */
-  Optional<String> failedUpdate(Declaration applied);
+  /** Returns how an applied declaration stands. Any but a plugin is settled. Does not block. */
+  PluginStanding standing(Declaration applied);
 
   /** Returns a digest of each setting in effect that should be the same on all servers, by key. */
   Map<String, String> settingDigests();

@@ -8,6 +8,7 @@ import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.DetachedTask;
+import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.Metadata;
@@ -336,13 +337,13 @@ public final class DeploymentService implements Deployment, HealthCheck {
     DeploymentTarget server = target;
     if (server != null) {
       for (Declaration declared : reconciler.declared()) {
-        server
-            .failedUpdate(declared)
-            .map(
-                reason ->
-                    "This server has withdrawn %s, which the deployment still declares: %s"
-                        .formatted(declared.title(), reason))
-            .ifPresent(warning -> log.add(new ResultLog.Entry(Result.Status.WARN, warning)));
+        if (server.standing(declared) instanceof PluginStanding.Failed failed) {
+          log.add(
+              new ResultLog.Entry(
+                  Result.Status.WARN,
+                  "%s, which the deployment still declares, has failed on this server: %s"
+                      .formatted(declared.title(), failed.reason())));
+        }
       }
     }
     return log.iterator().hasNext()

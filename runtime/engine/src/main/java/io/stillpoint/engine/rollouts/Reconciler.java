@@ -6,6 +6,7 @@ import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.DeploymentTarget.Occasion;
 import io.stillpoint.engine.admin.DeploymentTarget.Terms;
+import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
@@ -158,7 +159,10 @@ final class Reconciler {
     record.declared().keySet().forEach(key -> originals.set(originals.get().without(key)));
     turn.ifPresent(rollout -> takeTurn(record, rollout));
     for (Declaration applied : record.declaredFor(self).values()) {
-      target.get().failedUpdate(applied).ifPresent(reason -> rollBackEverywhere(applied, reason));
+      if (target.get().standing(applied) instanceof PluginStanding.Failed failed
+          && failed.reversible()) {
+        rollBackEverywhere(applied, failed.reason());
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import io.stillpoint.engine.admin.Declaration.Plugin;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.DeploymentTarget.Occasion;
 import io.stillpoint.engine.admin.DeploymentTarget.Terms;
+import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.PluginOwner;
@@ -203,12 +204,13 @@ public final class DeclaredPlugins {
         };
   }
 
-  public Optional<String> failedUpdate(Plugin plugin) {
+  public PluginStanding standing(Plugin plugin) {
     return store
         .stateOf(plugin.bundle())
         .failedUpdate()
         .filter(failed -> failed.sha256().equals(plugin.sha256()))
-        .map(PluginState.FailedUpdate::reason);
+        .<PluginStanding>map(failed -> new PluginStanding.Failed(failed.reason(), true))
+        .orElseGet(PluginStanding.Settled::new);
   }
 
   private void requireNoFile(String bundle) throws RejectedJarException {

@@ -4,13 +4,13 @@ import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Declaration.Plugin;
 import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.DeploymentTarget;
+import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.plugins.config.ConfigurationReconciler;
 import io.stillpoint.plugins.config.SettingsCatalog;
 import io.stillpoint.plugins.lifecycle.PluginManager;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -76,10 +76,10 @@ public final class ServerTarget implements DeploymentTarget {
   }
 
   @Override
-  public Optional<String> failedUpdate(Declaration applied) {
+  public PluginStanding standing(Declaration applied) {
     return applied instanceof Plugin plugin
-        ? plugins.declared().failedUpdate(plugin)
-        : Optional.empty();
+        ? plugins.declared().standing(plugin)
+        : new PluginStanding.Settled();
   }
 
   @Override
