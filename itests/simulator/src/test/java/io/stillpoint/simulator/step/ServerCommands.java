@@ -24,7 +24,6 @@ import io.stillpoint.simulator.model.Violation;
 import io.stillpoint.simulator.world.Instance;
 import io.stillpoint.simulator.world.PluginHost;
 import io.stillpoint.simulator.world.Server;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -184,7 +183,7 @@ record ServerCommands(Simulation simulation, Site site) {
         new Plugin(
             PluginHost.BUNDLE, Plugin.Origin.JAR, version, Bytes.utf8(version).sha256().hex());
     Server first = site.anyServer();
-    Path jar = first.write("plugin.jar", version);
+    first.plugins().jars().put(Bytes.utf8(version));
     Terms terms = new Terms(DeploymentTarget.Occasion.CHANGE, false);
     simulation.command(
         "backend:update " + version + " on " + first,
@@ -192,7 +191,7 @@ record ServerCommands(Simulation simulation, Site site) {
             site.call(
                 first,
                 Deployment.class,
-                deployment -> deployment.rollOut(deployment.readForChange(), plugin, terms, jar)));
+                deployment -> deployment.rollOut(deployment.readForChange(), plugin, terms)));
   }
 
   /** Checks that all servers run one version, and not one whose rollout is reported as failed. */

@@ -6,11 +6,9 @@ import io.stillpoint.engine.admin.Declaration.Plugin;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.support.concurrent.Wait;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * Stands for a server's plugins bundle, with one plugin. What it has installed survives a restart.
@@ -21,6 +19,7 @@ public final class PluginHost implements DeploymentTarget {
   private static final Duration UPDATE_TIME = Duration.ofMillis(300);
 
   private final String server;
+  private final MemoryJars jars = new MemoryJars();
   private Declaration installed = Plugin.absent(BUNDLE);
 
   PluginHost(String server) {
@@ -37,18 +36,28 @@ public final class PluginHost implements DeploymentTarget {
   }
 
   @Override
-  public Declaration capture(Declaration subject, Consumer<Path> jars) {
+  public Declaration capture(Declaration subject) {
     return installed;
   }
 
   @Override
-  public void apply(Declaration declaration, Terms terms, Path jar) {
+  public MemoryJars jars() {
+    return jars;
+  }
+
+  @Override
+  public void apply(Declaration declaration, Terms terms) {
+    if (declaration instanceof Plugin plugin
+        && plugin.origin() == Plugin.Origin.JAR
+        && !jars.has(plugin.sha256())) {
+      throw new AdminException("Its jar is missing.");
+    }
     Wait.pause(UPDATE_TIME);
     if (terms.occasion() == Occasion.CHANGE
         && ((Plugin) declaration).version().endsWith("-not-on-" + server)) {
       throw new AdminException("It failed its probe.");
     }
-    installed = declaration;
+    installed = resolve(declaration);
     Wait.pause(UPDATE_TIME);
   }
 
@@ -64,7 +73,7 @@ public final class PluginHost implements DeploymentTarget {
 
   @Override
   public boolean hasApplied(Declaration declaration) {
-    return installed.equals(declaration);
+    return installed.equals(resolve(declaration));
   }
 
   @Override
@@ -75,5 +84,10 @@ public final class PluginHost implements DeploymentTarget {
   @Override
   public Map<String, String> settingDigests() {
     return Map.of();
+  }
+
+  /** The distribution does not have the plugin. */
+  private static Declaration resolve(Declaration declaration) {
+    return declaration.equals(Plugin.shipped(BUNDLE)) ? Plugin.absent(BUNDLE) : declaration;
   }
 }

@@ -204,15 +204,6 @@ public final class Server {
     return plugins;
   }
 
-  /** Writes a file on the server's machine. */
-  public Path write(String file, String text) {
-    try {
-      return Files.writeString(folder.resolve(file), text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   public Deployment deployment() {
     return deployment;
   }

@@ -38,7 +38,7 @@ public sealed interface Declaration {
     public enum Origin {
       /** The jar with the digest, which the metadata store holds. */
       JAR,
-      /** The server's own distribution. */
+      /** The server's own distribution, if that has the bundle. */
       SHIPPED,
       /** Nowhere: the bundle is not installed. */
       NONE

@@ -1,7 +1,7 @@
 package io.stillpoint.engine.admin;
 
-import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -25,6 +25,9 @@ public interface Deployment {
    */
   Declarations lastKnown();
 
+  /** Returns the digests of the jars that a server may still have to run. Does not block. */
+  Set<String> neededJars();
+
   /** Lets this server apply the declarations now, and waits some seconds for that. Never fails. */
   void catchUp();
 
@@ -36,12 +39,10 @@ public interface Deployment {
    * server fails, all return to what they ran before.
    *
    * @param basis what the caller has read; the change is refused if that is outdated
-   * @param jar the file of a plugin, which is copied; null if there is none or it was declared
-   *     before
+   * @param change if it names a jar, this server or the metadata store must have that
    * @return the job's ID
    */
-  String rollOut(
-      Declarations basis, Declaration change, DeploymentTarget.Terms terms, @Nullable Path jar);
+  String rollOut(Declarations basis, Declaration change, DeploymentTarget.Terms terms);
 
   /**
    * Sets the part of this server that applies declarations, or null once it stops. It needs this

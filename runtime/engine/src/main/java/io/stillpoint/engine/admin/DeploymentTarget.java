@@ -1,10 +1,7 @@
 package io.stillpoint.engine.admin;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -40,17 +37,17 @@ public interface DeploymentTarget {
 
   /**
    * Returns what this server runs under the key of a declaration, so that it can be applied again.
-   *
-   * @param jars is given the file of a plugin, which it must copy before it returns
    */
-  Declaration capture(Declaration subject, Consumer<Path> jars);
+  Declaration capture(Declaration subject);
+
+  /** Returns the jars that this server keeps. Does not block. */
+  LocalJars jars();
 
   /**
-   * Applies a declaration. A plugin stays after a restart. Idempotent.
-   *
-   * @param jar the file of a plugin that has one, or else null
+   * Applies a declaration. A plugin stays after a restart. Its jar must be among the {@link #jars}.
+   * Idempotent.
    */
-  void apply(Declaration declaration, Terms terms, @Nullable Path jar);
+  void apply(Declaration declaration, Terms terms);
 
   /**
    * Returns the declarations of instances and settings that this server has applied. After a start,

@@ -10,9 +10,7 @@ import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.DetachedTask;
 import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.Metadata;
-import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import io.stillpoint.engine.deployment.signed.OutsideEvidence;
@@ -24,10 +22,10 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.concurrent.Wait;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -70,6 +68,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
   private final Metadata metadata;
   private final DeploymentStore store;
   private final OutsideEvidence evidence;
+  private final JarRepository jars;
   private final Reconciler reconciler;
   private final RolloutJobs jobs;
   private final JobRunner runner;
@@ -98,22 +97,20 @@ public final class DeploymentService implements Deployment, HealthCheck {
 
   @Activate
   public DeploymentService(
-      @Reference ServerFolder folder,
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
       @Reference ServerRegistry servers,
       @Reference DeploymentStore store,
       @Reference OutsideEvidence evidence,
-      @Reference LocalState local,
+      @Reference JarRepository jars,
       @Reference JobMonitor monitor) {
     this.backends = backends;
     this.metadata = metadata;
     this.store = store;
     this.evidence = evidence;
-    JarRepository jars = JarRepository.of(folder, metadata);
+    this.jars = jars;
     reconciler =
-        new Reconciler(
-            backends.clock(), metadata, servers, store, local, jars, this::requireTarget);
+        new Reconciler(backends.clock(), metadata, servers, store, jars, this::requireTarget);
     jobs = new RolloutJobs(backends.clock(), metadata, servers, store, jars);
     runner = monitor.newRunner(jobs, Scheduler.elastic(backends.clock(), "rollout", 1), JOB_LEASE);
     scheduler = new Scheduler(backends.clock(), "deployment", 2);
@@ -123,6 +120,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
 
   @Override
   public void setTarget(@Nullable DeploymentTarget target) {
+    jars.setLocal(target == null ? null : target.jars());
     this.target = target;
   }
 
@@ -241,6 +239,11 @@ public final class DeploymentService implements Deployment, HealthCheck {
   }
 
   @Override
+  public Set<String> neededJars() {
+    return Set.copyOf(JarRepository.digests(store.known().content().needed()));
+  }
+
+  @Override
   public void catchUp() {
     // Two passes, because one may have begun with an earlier revision.
     long awaited = completedPasses.get() + 2;
@@ -278,13 +281,12 @@ public final class DeploymentService implements Deployment, HealthCheck {
   }
 
   @Override
-  public String rollOut(
-      Declarations basis, Declaration change, DeploymentTarget.Terms terms, @Nullable Path jar) {
+  public String rollOut(Declarations basis, Declaration change, DeploymentTarget.Terms terms) {
     return DetachedTask.run(
         "stillpoint-first-turn",
         () -> {
           try {
-            Receipt own = reconciler.begin(basis.current(), change, terms, jar);
+            Receipt own = reconciler.begin(basis.current(), change, terms);
             enqueue(own.rollout());
             if (own.outcome() == Receipt.Outcome.FAILED) {
               throw new AdminException(own.describeFailure());

@@ -4,8 +4,6 @@ import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
-import io.stillpoint.engine.deployment.Metadata;
-import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.deployment.signed.DeploymentRecord;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import java.util.ArrayList;
@@ -21,12 +19,9 @@ public final class JarFindings implements FindingSource {
   private final JarRepository jars;
 
   @Activate
-  public JarFindings(
-      @Reference ServerFolder folder,
-      @Reference Metadata metadata,
-      @Reference DeploymentStore store) {
+  public JarFindings(@Reference JarRepository jars, @Reference DeploymentStore store) {
     this.store = store;
-    jars = JarRepository.of(folder, metadata);
+    this.jars = jars;
   }
 
   @Override

@@ -4,41 +4,48 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Declaration;
+import io.stillpoint.engine.admin.LocalJars;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
-import io.stillpoint.engine.deployment.ServerFolder;
-import io.stillpoint.support.config.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 
 /**
- * Keeps the jars of plugins by digest: in parts in the metadata store, and whole in a local folder.
- * The signed record names the digests, so the parts need no signature.
+ * Keeps the jars of plugins in parts in the metadata store, and copies them from and to the {@link
+ * LocalJars}. The signed record names the digests, so the parts need no signature.
  *
- * <p>Methods block. They fail as {@link Metadata} does, or with {@link AdminException}. One thread
- * at a time may use the local folder.
+ * <p>Methods block. They fail as {@link Metadata} does, or with {@link AdminException}.
+ * Thread-safe.
  */
-record JarRepository(Metadata metadata, Path folder) {
+@Component(service = JarRepository.class)
+public final class JarRepository {
   /** Has one small row for each jar, because listing the parts would read them all. */
   private static final MetadataCollection JARS = MetadataCollection.JARS;
 
   private static final MetadataCollection PARTS = MetadataCollection.JAR_PARTS;
   private static final int PART_BYTES = 256 << 10;
-  private static final int MAX_PARTS = 1_024;
+  private static final int MAX_PARTS = LocalJars.MAX_SHARED_BYTES / PART_BYTES;
 
-  static JarRepository of(ServerFolder data, Metadata metadata) {
-    return new JarRepository(metadata, data.resolve("data/deployment/jars").toAbsolutePath());
+  private final Metadata metadata;
+  private volatile @Nullable LocalJars local;
+
+  @Activate
+  public JarRepository(@Reference Metadata metadata) {
+    this.metadata = metadata;
+  }
+
+  /** Sets this server's jars, or null while the plugins bundle is stopped. */
+  void setLocal(@Nullable LocalJars local) {
+    this.local = local;
   }
 
   /** Returns the digest of a declaration's jar, if it has one. */
@@ -49,28 +56,15 @@ record JarRepository(Metadata metadata, Path folder) {
         : Optional.empty();
   }
 
-  /** Copies a jar to the local folder. */
-  void add(Path jar) {
-    try {
-      if (Files.size(jar) > (long) MAX_PARTS * PART_BYTES) {
-        throw new AdminException(
-            "A jar for all servers may have at most 256 MiB. Use --local on each server.");
-      }
-      keep(Files.copy(jar, temporary(), StandardCopyOption.REPLACE_EXISTING));
-    } catch (IOException e) {
-      throw failure(e);
-    }
-  }
-
   /**
    * Copies a jar to the metadata store if this server has it, and so replaces any damaged parts.
    */
   void publish(String digest) {
-    if (Files.notExists(file(digest))) {
+    if (!isLocal(digest)) {
       return;
     }
     metadata.put(JARS, digest, Bytes.utf8(digest));
-    try (InputStream in = Files.newInputStream(file(digest))) {
+    try (InputStream in = requireLocal().open(digest)) {
       int part = 0;
       byte[] bytes;
       do {
@@ -84,10 +78,10 @@ record JarRepository(Metadata metadata, Path folder) {
 
   /** Returns whether this server has a jar that is missing or altered in the metadata store. */
   boolean canRepair(String digest) {
-    if (Files.notExists(file(digest))) {
+    if (!isLocal(digest)) {
       return false;
     }
-    try (InputStream in = Files.newInputStream(file(digest))) {
+    try (InputStream in = requireLocal().open(digest)) {
       int part = 0;
       Bytes bytes;
       do {
@@ -106,54 +100,27 @@ record JarRepository(Metadata metadata, Path folder) {
     return metadata.get(PARTS, partKey(digest, part)).map(VersionedRow::value).orElse(Bytes.EMPTY);
   }
 
-  /** Returns the local file of a jar, which it first fetches if necessary. */
-  Path fetch(String digest) {
+  /** Copies a jar from the metadata store, unless this server has it. */
+  void fetch(String digest) {
     try {
-      if (Files.notExists(file(digest)) && !keep(download(digest)).equals(digest)) {
+      if (!isLocal(digest) && !requireLocal().add(out -> download(digest, out)).equals(digest)) {
         throw new AdminException(
             "The jar with the SHA-256 "
                 + digest
                 + " is incomplete or altered in the metadata store. Install it again, or run recover on a server that has it.");
       }
-      return file(digest);
     } catch (IOException e) {
       throw failure(e);
     }
   }
 
-  private Path download(String digest) throws IOException {
-    Path copy = temporary();
-    try (OutputStream out = Files.newOutputStream(copy)) {
-      int part = 0;
-      Bytes bytes;
-      do {
-        bytes = readPart(digest, part++);
-        out.write(bytes.array());
-      } while (bytes.length() == PART_BYTES && part < MAX_PARTS);
-    }
-    return copy;
-  }
-
-  /** Syncs a file, names it after its digest, and returns that. */
-  private String keep(Path temporary) throws IOException {
-    try (FileChannel written = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-      written.force(true);
-    }
-    String digest = DurableFiles.sha256(temporary);
-    Files.move(temporary, file(digest), StandardCopyOption.ATOMIC_MOVE);
-    return digest;
-  }
-
-  /** Deletes the local jars that none of the declarations names. */
-  void retainLocally(Collection<Declaration> needed) {
-    List<Path> kept = digests(needed).stream().map(this::file).toList();
-    try (Stream<Path> files = Files.list(Files.createDirectories(folder))) {
-      for (Path file : files.filter(each -> !kept.contains(each)).toList()) {
-        Files.delete(file);
-      }
-    } catch (IOException e) {
-      throw failure(e);
-    }
+  private void download(String digest, OutputStream out) throws IOException {
+    int part = 0;
+    Bytes bytes;
+    do {
+      bytes = readPart(digest, part++);
+      out.write(bytes.array());
+    } while (bytes.length() == PART_BYTES && part < MAX_PARTS);
   }
 
   /**
@@ -183,19 +150,24 @@ record JarRepository(Metadata metadata, Path folder) {
     return declarations.stream().flatMap(each -> digestOf(each).stream()).distinct().toList();
   }
 
-  private Path temporary() throws IOException {
-    return Files.createDirectories(folder).resolve("incoming");
+  private boolean isLocal(String digest) {
+    try {
+      return local != null && requireLocal().has(digest);
+    } catch (IOException e) {
+      throw failure(e);
+    }
   }
 
-  private Path file(String digest) {
-    return folder.resolve(digest + ".jar");
+  private LocalJars requireLocal() {
+    return Optional.ofNullable(local)
+        .orElseThrow(() -> new AdminException("The plugin manager is not running."));
   }
 
   private static String partKey(String digest, int part) {
     return digest + "/" + part;
   }
 
-  private AdminException failure(IOException cause) {
-    return new AdminException("Cannot keep a jar in " + folder + ": " + cause);
+  private static AdminException failure(IOException cause) {
+    return new AdminException("Cannot read or write this server's copy of a jar: " + cause);
   }
 }

@@ -7,7 +7,6 @@ import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.DeploymentTarget.Occasion;
 import io.stillpoint.engine.admin.DeploymentTarget.Terms;
 import io.stillpoint.engine.admin.PluginStanding;
-import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.signed.DeploymentRecord;
@@ -19,7 +18,6 @@ import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.audit.Actor;
 import io.stillpoint.server.audit.AuditEvent;
 import io.stillpoint.support.concurrent.Backoff;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -31,7 +29,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,7 +65,6 @@ final class Reconciler {
   private final Supplier<DeploymentTarget> target;
   private final EngineClock clock;
   private final String self;
-  private final LocalState.Section<OriginalPlugins> originals;
   private final Map<String, Failure> failures = new ConcurrentSkipListMap<>();
 
   /** The result of this server's last turn since it started. Guarded by this. */
@@ -79,7 +75,6 @@ final class Reconciler {
       Metadata metadata,
       ServerRegistry servers,
       DeploymentStore store,
-      LocalState local,
       JarRepository jars,
       Supplier<DeploymentTarget> target) {
     this.clock = clock;
@@ -88,7 +83,6 @@ final class Reconciler {
     this.jars = jars;
     this.target = target;
     self = servers.id();
-    originals = local.section("plugins", OriginalPlugins.CODEC, OriginalPlugins.EMPTY);
   }
 
   /** Does not block. */
@@ -105,14 +99,9 @@ final class Reconciler {
    * Starts a rollout with this server's turn, and returns the receipt. See {@link
    * Deployment#rollOut}.
    */
-  synchronized Receipt begin(
-      Map<String, Declaration> basis, Declaration change, Terms terms, @Nullable Path jar) {
-    if (jar != null) {
-      jars.add(jar);
-    }
+  synchronized Receipt begin(Map<String, Declaration> basis, Declaration change, Terms terms) {
     Declaration replaced =
-        Objects.requireNonNullElseGet(
-            basis.get(change.key()), () -> target.get().capture(change, jars::add));
+        Objects.requireNonNullElseGet(basis.get(change.key()), () -> target.get().capture(change));
     String id = "rollout-" + UUID.randomUUID().toString().substring(0, 8);
     Rollout rollout =
         new Rollout(
@@ -153,10 +142,9 @@ final class Reconciler {
             .sorted(Comparator.comparing(Reconciler::precedence).thenComparing(Declaration::key))
             .toList()) {
       if (!target.get().hasApplied(declaration)) {
-        catchUp(record, declaration, starting);
+        catchUp(declaration, starting);
       }
     }
-    record.declared().keySet().forEach(key -> originals.set(originals.get().without(key)));
     turn.ifPresent(rollout -> takeTurn(record, rollout));
     for (Declaration applied : record.declaredFor(self).values()) {
       if (target.get().standing(applied) instanceof PluginStanding.Failed failed
@@ -167,7 +155,7 @@ final class Reconciler {
   }
 
   private Map<String, Declaration> wanted(DeploymentRecord record) {
-    Map<String, Declaration> wanted = new HashMap<>(originals.get().byKey());
+    Map<String, Declaration> wanted = new HashMap<>();
     // What the record does not mention goes, as after a first rollout that was reverted.
     target.get().configured().forEach(held -> wanted.put(held.key(), held.removal()));
     wanted.putAll(record.declaredFor(self));
@@ -183,13 +171,13 @@ final class Reconciler {
     return Precedence.SETTINGS;
   }
 
-  private void catchUp(DeploymentRecord record, Declaration declaration, boolean starting) {
+  private void catchUp(Declaration declaration, boolean starting) {
     Failure last = failures.get(declaration.key());
     if (last != null && !last.nextAttempt().hasPassed()) {
       return;
     }
     try {
-      apply(record, declaration, new Terms(Occasion.CATCH_UP, starting));
+      apply(declaration, new Terms(Occasion.CATCH_UP, starting));
       failures.remove(declaration.key());
     } catch (RuntimeException e) {
       LOG.warn("Cannot apply {}: {}", declaration.title(), e.getMessage());
@@ -228,11 +216,11 @@ final class Reconciler {
               .forEach(jars::publish);
         }
         Receipt.of(rollout, Receipt.Outcome.STARTED).store(metadata, self);
-        apply(record, rollout.change(), rollout.terms());
+        apply(rollout.change(), rollout.terms());
       } else {
         Terms terms = new Terms(Occasion.CATCH_UP, rollout.terms().discard());
         Optional.ofNullable(wanted(record).get(rollout.change().key()))
-            .ifPresent(earlier -> apply(record, earlier, terms));
+            .ifPresent(earlier -> apply(earlier, terms));
       }
       return Receipt.of(rollout, Receipt.Outcome.SUCCEEDED);
     } catch (RuntimeException e) {
@@ -240,33 +228,15 @@ final class Reconciler {
     }
   }
 
-  private void apply(DeploymentRecord record, Declaration declaration, Terms terms) {
+  private void apply(Declaration declaration, Terms terms) {
     try {
-      if (declaration.isConfiguration()) {
-        target.get().apply(declaration, terms, null);
-      } else {
-        applyPlugin(record, declaration, terms);
-      }
+      JarRepository.digestOf(declaration).ifPresent(jars::fetch);
+      target.get().apply(declaration, terms);
     } catch (AdminException e) {
       audit(declaration, AuditEvent.Result.FAILED, Throwables.message(e));
       throw e;
     }
     audit(declaration, AuditEvent.Result.DONE, JarRepository.digestOf(declaration).orElse(""));
-  }
-
-  private void applyPlugin(DeploymentRecord record, Declaration declaration, Terms terms) {
-    String key = declaration.key();
-    Path jar = JarRepository.digestOf(declaration).map(jars::fetch).orElse(null);
-    if (!record.declared().containsKey(key) && !originals.get().byKey().containsKey(key)) {
-      originals.set(originals.get().with(target.get().capture(declaration, jars::add)));
-    }
-    target.get().apply(declaration, terms, jar);
-    if (!record.declaredFor(self).containsKey(key)) {
-      originals.set(originals.get().without(key));
-    }
-    jars.retainLocally(
-        Stream.concat(record.needed().stream(), originals.get().byKey().values().stream())
-            .toList());
   }
 
   /** Takes a plugin off the other servers after this one has rolled it back. */
@@ -281,7 +251,7 @@ final class Reconciler {
         && record.declared().containsValue(plugin)
         && previous != null
         && !previous.isAbsent()) {
-      begin(record.declared(), previous, new Terms(Occasion.WITHDRAWAL, false), null);
+      begin(record.declared(), previous, new Terms(Occasion.WITHDRAWAL, false));
     }
   }
 

@@ -3,13 +3,11 @@ package io.stillpoint.engine.rollouts;
 import static io.stillpoint.engine.codec.Golden.assertSameBytes;
 import static io.stillpoint.engine.codec.Golden.day;
 
-import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Declaration.Plugin;
 import io.stillpoint.engine.admin.DeploymentTarget.Occasion;
 import io.stillpoint.engine.admin.DeploymentTarget.Terms;
 import io.stillpoint.engine.deployment.signed.Rollout;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,11 +29,5 @@ class RolloutGoldenTest {
   @Test
   void keepsStoredFormats() {
     assertSameBytes("rollout-receipt.json", Receipt.failed(ROLLOUT, "No."), Receipt.CODEC);
-    assertSameBytes(
-        "original-plugins.json",
-        OriginalPlugins.EMPTY
-            .with(new Declaration.Instance("main", "com.acme", Map.of("host", "db")))
-            .with(new Declaration.Settings("stillpoint", Map.of())),
-        OriginalPlugins.CODEC);
   }
 }

@@ -50,11 +50,18 @@ public record PluginJar(
    * @throws RejectedJarException if the file is unreadable, not a bundle or not a backend
    */
   public static PluginJar read(Path file, String displayName) throws RejectedJarException {
+    try {
+      return read(file, DurableFiles.sha256(file), displayName);
+    } catch (IOException e) {
+      throw unreadable(displayName, e);
+    }
+  }
+
+  /** Reads only the manifest of a jar whose digest is known. */
+  static PluginJar read(Path file, String sha256, String displayName) throws RejectedJarException {
     Attributes headers;
-    String sha256;
     try {
       headers = headers(file);
-      sha256 = DurableFiles.sha256(file);
     } catch (IOException e) {
       throw unreadable(displayName, e);
     }

@@ -21,6 +21,9 @@ final class BundlePlanner {
   private final BackendBundles bundles;
   private final ChangeGuard guard;
 
+  /** The digest of the last intact jar. A rollout plans twice, and verifying unpacks everything. */
+  private String lastVerified = "";
+
   BundlePlanner(
       FrameworkOperations framework,
       BundleLifecycle lifecycle,
@@ -81,7 +84,10 @@ final class BundlePlanner {
       throw new RejectedJarException(
           jar.title() + " cannot run in this server. " + String.join(" ", missing));
     }
-    JarVerifier.verify(jar);
+    if (!jar.sha256().equals(lastVerified)) {
+      JarVerifier.verify(jar);
+      lastVerified = jar.sha256();
+    }
   }
 
   /** Keeps {@code backend:install} from replacing another version. */

@@ -3,7 +3,6 @@ package io.stillpoint.plugins.lifecycle;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.DetachedTask;
 import io.stillpoint.plugins.PluginChange;
-import io.stillpoint.plugins.jar.PluginStore;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.support.concurrent.Failures;
 import java.io.IOException;
@@ -28,12 +27,12 @@ final class ChangeRunner {
   private final ReentrantLock lock = new ReentrantLock();
   private final ChangeJournal journal;
   private final JarCopies copies;
-  private final PluginStore store;
+  private final StoredJars jars;
 
-  ChangeRunner(ChangeJournal journal, JarCopies copies, PluginStore store) {
+  ChangeRunner(ChangeJournal journal, JarCopies copies, StoredJars jars) {
     this.journal = journal;
     this.copies = copies;
-    this.store = store;
+    this.jars = jars;
   }
 
   @FunctionalInterface
@@ -61,7 +60,9 @@ final class ChangeRunner {
     acquireLock();
     try {
       journal.begin(title);
-      T result = DetachedTask.run("stillpoint-bundles", () -> runAndCleanUp(action));
+      T result =
+          DetachedTask.run(
+              "stillpoint-bundles", () -> jars.keepDuring(() -> runAndCleanUp(action)));
       journal.succeed(changeOf.apply(result).orElse(null));
       return result;
     } catch (RuntimeException e) {
@@ -106,14 +107,13 @@ final class ChangeRunner {
     } catch (InterruptedException e) {
       throw interrupted();
     } finally {
-      deleteUnusedJars();
+      deleteUnusedCopies();
     }
   }
 
-  private void deleteUnusedJars() {
+  private void deleteUnusedCopies() {
     try {
       copies.deleteUnused();
-      store.deleteUnused();
     } catch (IOException e) {
       LOG.warn("Old copies of jars cannot be deleted: {}", e.getMessage());
     }

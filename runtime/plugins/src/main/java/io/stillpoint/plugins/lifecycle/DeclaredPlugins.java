@@ -1,10 +1,11 @@
 package io.stillpoint.plugins.lifecycle;
 
-import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Declaration.Plugin;
+import io.stillpoint.engine.admin.Deployment.Declarations;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.DeploymentTarget.Occasion;
 import io.stillpoint.engine.admin.DeploymentTarget.Terms;
+import io.stillpoint.engine.admin.LocalJars;
 import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.PluginChange;
@@ -16,14 +17,12 @@ import io.stillpoint.plugins.jar.PluginStore;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.plugins.jar.Source;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleException;
 
 /**
@@ -63,8 +62,7 @@ public final class DeclaredPlugins {
     return runner.call(
         "Check " + file.getFileName(),
         () -> {
-          PluginJar jar = copies.copyTrusted(file);
-          requireNoFile(jar.symbolicName());
+          PluginJar jar = storeShareable(file);
           planner.requireNoOtherVersion(jar);
           planner.requireRunnable(jar);
           return declarationOf(jar);
@@ -76,8 +74,7 @@ public final class DeclaredPlugins {
     return runner.call(
         "Check " + file.getFileName(),
         () -> {
-          PluginJar jar = copies.copyTrusted(file);
-          requireNoFile(jar.symbolicName());
+          PluginJar jar = storeShareable(file);
           planner.requireDurableHome(planner.requireInstalled(jar));
           planner.planToRun(jar, consent);
           return declarationOf(jar);
@@ -96,12 +93,15 @@ public final class DeclaredPlugins {
   }
 
   /** Returns the declaration that a bundle's last update has replaced. */
-  public Plugin checkRollback(String bundle, Map<String, Declaration> previous) {
+  public Plugin checkRollback(String bundle, Declarations basis) {
     return runner.call(
         "Check " + bundle,
         () -> {
           requireNoFile(bundle);
-          if (previous.get(Plugin.keyOf(bundle)) instanceof Plugin plugin && !plugin.isAbsent()) {
+          String key = Plugin.keyOf(bundle);
+          if (basis.current().containsKey(key)
+              && basis.previous().get(key) instanceof Plugin plugin
+              && !plugin.isAbsent()) {
             return plugin;
           }
           throw new RejectedJarException(
@@ -110,7 +110,7 @@ public final class DeclaredPlugins {
   }
 
   /** Never returns the jar of a pin or a file, which is not the deployment's to share. */
-  public Plugin capture(String bundle, Consumer<Path> copier) {
+  public Plugin capture(String bundle) {
     return runner.call(
         "Check " + bundle,
         () -> {
@@ -118,36 +118,36 @@ public final class DeclaredPlugins {
           if (declared instanceof Source.Shipped && copies.isShipped(bundle)) {
             return Plugin.shipped(bundle);
           }
-          Optional<PluginJar> jar = plugins.read(bundle, declared);
-          if (jar.isEmpty()) {
-            return Plugin.absent(bundle);
-          }
-          copier.accept(jar.get().file());
-          return declarationOf(jar.get());
+          return plugins
+              .read(bundle, declared)
+              .map(DeclaredPlugins::declarationOf)
+              .orElse(Plugin.absent(bundle));
         });
   }
 
-  public void apply(Plugin plugin, Terms terms, @Nullable Path file) {
+  public void apply(Plugin plugin, Terms terms) {
     unfinished.add(plugin.bundle());
     lastChanges.remove(plugin.bundle());
     lastChanges.put(
-        plugin.bundle(),
-        runner.change("Apply " + plugin.title(), () -> change(plugin, terms, file)));
+        plugin.bundle(), runner.change("Apply " + plugin.title(), () -> change(plugin, terms)));
     unfinished.remove(plugin.bundle());
   }
 
-  private PluginChange change(Plugin plugin, Terms terms, @Nullable Path file)
+  private PluginChange change(Plugin plugin, Terms terms)
       throws RejectedJarException, BundleException, InterruptedException, IOException {
     String bundle = plugin.bundle();
     if (terms.occasion() != Occasion.CATCH_UP) {
       requireNoFile(bundle);
+      requireAvailable(plugin);
     }
-    PluginState next = store.stateOf(bundle).withDeclared(sourceOf(plugin, file));
+    PluginState next = store.stateOf(bundle).withDeclared(sourceOf(plugin));
     PluginOwners owners = deployed.owners(next).withoutCopiesOfDeclared();
     if (owners.effective() == PluginOwner.FILE) {
       return plugins.saveOnly(next);
     } else if (owners.effective() == PluginOwner.PIN) {
       requireNoUpgradeBehindPin(next, terms);
+      // The trust policy also applies to a jar that does not run yet.
+      plugins.read(bundle, next.declared());
       return plugins.saveOnly(next).withNote(LocalPins.describe(bundle));
     }
     PluginSwitch.Plan plan =
@@ -170,18 +170,29 @@ public final class DeclaredPlugins {
     }
   }
 
-  private Source sourceOf(Plugin plugin, @Nullable Path file) throws RejectedJarException {
+  private static Source sourceOf(Plugin plugin) {
     return switch (plugin.origin()) {
-      case JAR -> store.add(copies.copyTrusted(Objects.requireNonNull(file)));
+      case JAR -> new Source.Stored(plugin.sha256());
       case NONE -> Source.ABSENT;
-      case SHIPPED -> {
-        if (!copies.isShipped(plugin.bundle())) {
-          throw new RejectedJarException(
-              "This server's distribution has no " + plugin.bundle() + ".");
-        }
-        yield Source.SHIPPED;
-      }
+      case SHIPPED -> Source.SHIPPED;
     };
+  }
+
+  /** Keeps a return to the shipped bundle from uninstalling the plugin. */
+  private void requireAvailable(Plugin plugin) throws RejectedJarException {
+    if (plugin.origin() == Plugin.Origin.SHIPPED && !copies.isShipped(plugin.bundle())) {
+      throw new RejectedJarException("This server's distribution has no " + plugin.bundle() + ".");
+    }
+  }
+
+  private PluginJar storeShareable(Path file) throws RejectedJarException, IOException {
+    PluginJar jar = copies.storeTrusted(file);
+    if (Files.size(jar.file()) > LocalJars.MAX_SHARED_BYTES) {
+      throw new RejectedJarException(
+          "A jar for all servers may have at most 256 MiB. Use --local on each server.");
+    }
+    requireNoFile(jar.symbolicName());
+    return jar;
   }
 
   /** Returns what the last {@link #apply} for a bundle has done. */
@@ -196,12 +207,7 @@ public final class DeclaredPlugins {
             .failedUpdate()
             .<Source>map(failed -> new Source.Stored(failed.sha256()))
             .orElse(state.declared());
-    return !unfinished.contains(plugin.bundle())
-        && switch (plugin.origin()) {
-          case JAR -> applied.equals(new Source.Stored(plugin.sha256()));
-          case NONE -> applied instanceof Source.Absent;
-          case SHIPPED -> applied instanceof Source.Shipped && copies.isShipped(plugin.bundle());
-        };
+    return !unfinished.contains(plugin.bundle()) && applied.equals(sourceOf(plugin));
   }
 
   public PluginStanding standing(Plugin plugin) {

@@ -1,6 +1,7 @@
 package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.plugins.jar.PluginJar;
+import io.stillpoint.plugins.jar.PluginStore;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.plugins.jar.StartupBundles;
 import io.stillpoint.plugins.jar.TrustPolicy;
@@ -28,13 +29,15 @@ import org.osgi.framework.Bundle;
 final class JarCopies {
   private final Set<String> knownShipped = ConcurrentHashMap.newKeySet();
   private final PluginFolders folders;
+  private final PluginStore store;
 
   /** By symbolic name. */
   private final Map<String, PluginJar> running = new HashMap<>();
 
   private int copies;
 
-  JarCopies(PluginFolders folders) {
+  JarCopies(PluginFolders folders, PluginStore store) {
+    this.store = store;
     this.folders = folders;
   }
 
@@ -43,6 +46,20 @@ final class JarCopies {
     PluginJar jar = copy(file);
     TrustPolicy.read(folders.etc()).check(jar, file.toString());
     return jar;
+  }
+
+  /** Like {@link #copyTrusted}, but copies straight to the store, for a declaration or a pin. */
+  PluginJar storeTrusted(Path file) throws RejectedJarException {
+    requireReadable(file);
+    try {
+      return store.readAs(
+          file.toString(),
+          store.add(out -> Files.copy(file, out)),
+          TrustPolicy.read(folders.etc()));
+    } catch (IOException e) {
+      throw new RejectedJarException(
+          file + " cannot be saved in the data folder: " + e.getMessage() + ".");
+    }
   }
 
   /** Like {@link #copyTrusted}, and also checks the permissions of a file in {@code deploy/}. */
@@ -69,7 +86,7 @@ final class JarCopies {
     }
   }
 
-  private PluginJar copy(Path file) throws RejectedJarException {
+  private static void requireReadable(Path file) throws RejectedJarException {
     if (!file.isAbsolute()) {
       throw new RejectedJarException(
           "The server reads the jar, so its path must be absolute, not '" + file + "'.");
@@ -78,6 +95,10 @@ final class JarCopies {
       throw new RejectedJarException(
           "There is no readable file " + file + " on the server's machine.");
     }
+  }
+
+  private PluginJar copy(Path file) throws RejectedJarException {
+    requireReadable(file);
     Path copy = nextCopy();
     try {
       Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);

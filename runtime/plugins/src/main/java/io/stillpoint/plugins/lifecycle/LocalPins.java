@@ -42,7 +42,7 @@ public final class LocalPins {
     return runner.change(
         "Install " + file.getFileName(),
         () -> {
-          PluginJar jar = copies.copyTrusted(file);
+          PluginJar jar = copies.storeTrusted(file);
           planner.requireNoOtherVersion(jar);
           return plugins.apply(planPin(jar.symbolicName(), store.add(jar), Consent.NONE));
         });
@@ -52,7 +52,7 @@ public final class LocalPins {
     return runner.change(
         "Update from " + file.getFileName(),
         () -> {
-          PluginJar jar = copies.copyTrusted(file);
+          PluginJar jar = copies.storeTrusted(file);
           planner.requireInstalled(jar);
           return plugins.applyOnProbation(planPin(jar.symbolicName(), store.add(jar), consent));
         });

@@ -2,6 +2,7 @@ package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ChangeGuard;
+import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.InstanceChecks;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.plugins.BackendBundle;
@@ -54,6 +55,7 @@ public final class PluginManager implements Plugins {
   private final BackendBundles bundles;
   private final PluginFolders folders;
   private final PluginStore store;
+  private final StoredJars jars;
   private final JarCopies copies;
   private final DeployedJars deployed;
   private final InstalledSigners signers;
@@ -73,12 +75,13 @@ public final class PluginManager implements Plugins {
       @Reference InstanceControl engine,
       @Reference InstanceChecks checks,
       @Reference ChangeGuard guard,
+      @Reference Deployment deployment,
       @Reference BackendBundles bundles)
       throws IOException {
     this.bundles = bundles;
     folders = PluginFolders.of(context).createMissing();
     store = new PluginStore(PluginFolders.dataFolder(context));
-    copies = new JarCopies(folders);
+    copies = new JarCopies(folders, store);
     deployed = new DeployedJars(folders.deploy());
     signers = new InstalledSigners(folders, journal);
 
@@ -91,7 +94,8 @@ public final class PluginManager implements Plugins {
     Probation probation = new Probation();
     PluginSwitch plugins =
         new PluginSwitch(store, folders, copies, planner, installer, probation, journal);
-    runner = new ChangeRunner(journal, copies, store);
+    jars = new StoredJars(store, deployment::neededJars);
+    runner = new ChangeRunner(journal, copies, jars);
 
     declared = new DeclaredPlugins(runner, plugins, store, deployed, copies, planner);
     pins = new LocalPins(runner, plugins, store, deployed, copies, planner);
@@ -121,6 +125,11 @@ public final class PluginManager implements Plugins {
   /** Returns the part that applies the deployment's declarations. */
   public DeclaredPlugins declared() {
     return declared;
+  }
+
+  /** Returns the jars that this server keeps. */
+  public StoredJars jars() {
+    return jars;
   }
 
   /** Returns the part that overrides owners on this server. */

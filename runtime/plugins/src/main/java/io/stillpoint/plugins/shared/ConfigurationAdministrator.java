@@ -118,7 +118,7 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
 
   private String rollOut(Declarations basis, Definition instance) {
     return deployment.rollOut(
-        basis, new Instance(instance.instance(), instance.pid(), instance.settings()), TERMS, null);
+        basis, new Instance(instance.instance(), instance.pid(), instance.settings()), TERMS);
   }
 
   @Override
@@ -138,7 +138,7 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
     require(basis, name);
     requireNotHome(name);
     declared.check(Instance.absent(name));
-    return deployment.rollOut(basis, Instance.absent(name), TERMS, null);
+    return deployment.rollOut(basis, Instance.absent(name), TERMS);
   }
 
   @Override
@@ -148,7 +148,7 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
       return Optional.empty();
     }
     // Each server writes the instance's file when it applies this.
-    String job = deployment.rollOut(deployment.readForChange(), Instance.absent(name), TERMS, null);
+    String job = deployment.rollOut(deployment.readForChange(), Instance.absent(name), TERMS);
     writeHomeFiles(name);
     return Optional.of(job);
   }
@@ -259,7 +259,7 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
     after.forEach((key, value) -> values.put(key.substring(component.prefix().length()), value));
     Settings settings = new Settings(component.pid(), values);
     declared.check(settings);
-    return deployment.rollOut(basis, settings, TERMS, null);
+    return deployment.rollOut(basis, settings, TERMS);
   }
 
   private static Map<String, String> valuesOf(Declarations declarations, SharedSettings component) {

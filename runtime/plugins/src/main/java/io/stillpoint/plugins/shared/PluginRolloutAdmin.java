@@ -13,10 +13,10 @@ import io.stillpoint.plugins.PluginRollouts;
 import io.stillpoint.plugins.lifecycle.DeclaredPlugins;
 import io.stillpoint.plugins.lifecycle.LocalPins;
 import io.stillpoint.plugins.lifecycle.PluginManager;
+import io.stillpoint.plugins.lifecycle.StoredJars;
 import io.stillpoint.plugins.source.Download;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -29,6 +29,7 @@ public final class PluginRolloutAdmin implements PluginRollouts {
   private final PluginManager plugins;
   private final DeclaredPlugins declared;
   private final LocalPins pins;
+  private final StoredJars jars;
   private final Deployment deployment;
 
   @Activate
@@ -38,6 +39,7 @@ public final class PluginRolloutAdmin implements PluginRollouts {
     this.plugins = plugins;
     declared = plugins.declared();
     pins = plugins.pins();
+    jars = plugins.jars();
     this.deployment = deployment;
   }
 
@@ -45,9 +47,11 @@ public final class PluginRolloutAdmin implements PluginRollouts {
   public Started install(JarSource source, boolean local) {
     try (Download download = new Download(context)) {
       Path jar = download.fetch(source);
-      return local
-          ? pinned(pins.install(jar))
-          : rollOut(read(), declared.checkInstall(jar), new Terms(Occasion.CHANGE, false), jar);
+      return jars.keepDuring(
+          () ->
+              local
+                  ? pinned(pins.install(jar))
+                  : rollOut(read(), declared.checkInstall(jar), new Terms(Occasion.CHANGE, false)));
     }
   }
 
@@ -56,9 +60,11 @@ public final class PluginRolloutAdmin implements PluginRollouts {
     try (Download download = new Download(context)) {
       Path jar = download.fetch(source);
       Terms terms = new Terms(Occasion.CHANGE, consent.discard(), consent.schemaUpgrade());
-      return local
-          ? pinned(pins.update(jar, consent))
-          : rollOut(read(), declared.checkUpdate(jar, consent), terms, jar);
+      return jars.keepDuring(
+          () ->
+              local
+                  ? pinned(pins.update(jar, consent))
+                  : rollOut(read(), declared.checkUpdate(jar, consent), terms));
     }
   }
 
@@ -69,8 +75,8 @@ public final class PluginRolloutAdmin implements PluginRollouts {
       return pinned(pins.rollBack(bundle, new Consent(discard, false)));
     }
     Declarations basis = read();
-    Plugin previous = declared.checkRollback(bundle, basis.previous());
-    return rollOut(basis, previous, new Terms(Occasion.ROLLBACK, discard), null);
+    Plugin previous = declared.checkRollback(bundle, basis);
+    return rollOut(basis, previous, new Terms(Occasion.ROLLBACK, discard));
   }
 
   @Override
@@ -80,7 +86,7 @@ public final class PluginRolloutAdmin implements PluginRollouts {
     Terms terms = new Terms(Occasion.CHANGE, discard);
     return local
         ? pinned(pins.uninstall(bundle, consent))
-        : rollOut(read(), declared.checkUninstall(bundle, consent), terms, null);
+        : rollOut(read(), declared.checkUninstall(bundle, consent), terms);
   }
 
   private static Started pinned(PluginChange change) {
@@ -96,8 +102,8 @@ public final class PluginRolloutAdmin implements PluginRollouts {
     }
   }
 
-  private Started rollOut(Declarations basis, Plugin plugin, Terms terms, @Nullable Path jar) {
-    String job = deployment.rollOut(basis, plugin, terms, jar);
+  private Started rollOut(Declarations basis, Plugin plugin, Terms terms) {
+    String job = deployment.rollOut(basis, plugin, terms);
     PluginChange change =
         declared
             .lastChange(plugin.bundle())

@@ -4,15 +4,13 @@ import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Declaration.Plugin;
 import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.DeploymentTarget;
+import io.stillpoint.engine.admin.LocalJars;
 import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.plugins.config.ConfigurationReconciler;
 import io.stillpoint.plugins.config.SettingsCatalog;
 import io.stillpoint.plugins.lifecycle.PluginManager;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -41,16 +39,21 @@ public final class ServerTarget implements DeploymentTarget {
   }
 
   @Override
-  public Declaration capture(Declaration subject, Consumer<Path> jars) {
+  public Declaration capture(Declaration subject) {
     return subject instanceof Plugin plugin
-        ? plugins.declared().capture(plugin.bundle(), jars)
+        ? plugins.declared().capture(plugin.bundle())
         : subject.removal();
   }
 
   @Override
-  public void apply(Declaration declaration, Terms terms, @Nullable Path jar) {
+  public LocalJars jars() {
+    return plugins.jars();
+  }
+
+  @Override
+  public void apply(Declaration declaration, Terms terms) {
     if (declaration instanceof Plugin plugin) {
-      plugins.declared().apply(plugin, terms, jar);
+      plugins.declared().apply(plugin, terms);
     } else if (terms.occasion() == Occasion.CATCH_UP) {
       configuration.catchUp(declaration);
     } else {

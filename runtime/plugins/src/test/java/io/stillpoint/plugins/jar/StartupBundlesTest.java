@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -103,7 +104,7 @@ class StartupBundlesTest {
             .withFailedUpdate(new PluginState.FailedUpdate("abc", "It said:\nno=1"));
     store.save(state);
     store.add(jar("4.jar", "acme", 4));
-    store.deleteUnused();
+    store.deleteUnused(Set.of());
     assertEquals(List.of(state), new PluginStore(data).states());
     try (Stream<Path> files = Files.list(data.resolve("data/plugins"))) {
       assertEquals(3, files.count(), "the index and two jars");

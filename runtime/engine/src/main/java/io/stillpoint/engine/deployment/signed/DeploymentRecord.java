@@ -19,7 +19,8 @@ import java.util.function.Predicate;
  * revision protect it.
  *
  * @param declared by key, the declarations whose rollouts have completed
- * @param previous by key, what each plugin has replaced
+ * @param previous by key, what each plugin has replaced. For a plugin that no rollout has declared
+ *     yet, what the servers run until one does
  * @param rollouts the latest ones, oldest first. Only the last can be active
  * @param operators by the digests of their tokens
  * @param triggers by ID, their definitions as JSON, which only the triggers module decodes
@@ -47,7 +48,7 @@ public record DeploymentRecord(
 
   /** Returns what a server should run now, by key. */
   public Map<String, Declaration> declaredFor(String server) {
-    Map<String, Declaration> wanted = new HashMap<>(declared);
+    Map<String, Declaration> wanted = union(declared, previous);
     active()
         .filter(rollout -> rollout.appliesTo(server))
         .ifPresent(rollout -> wanted.put(rollout.change().key(), rollout.change()));
@@ -81,6 +82,12 @@ public record DeploymentRecord(
       } else if (change instanceof Declaration.Plugin && !change.equals(rollout.replaced())) {
         nowPrevious.put(change.key(), rollout.replaced());
       }
+    } else if (rollout.replaced() instanceof Declaration.Plugin replaced
+        && !declared.containsKey(replaced.key())) {
+      // Not a removal, because another server's distribution may have the bundle.
+      nowPrevious.putIfAbsent(
+          replaced.key(),
+          replaced.isAbsent() ? Declaration.Plugin.shipped(replaced.bundle()) : replaced);
     }
     return new DeploymentRecord(nowDeclared, nowPrevious, latest, operators, triggers, withdrawn);
   }
