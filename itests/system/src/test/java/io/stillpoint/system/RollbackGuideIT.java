@@ -64,8 +64,9 @@ class RollbackGuideIT {
       admin.shell("backup:create", "Orders");
 
       TimelineIT.Backend.POSTGRES.copy(backup, database);
+      awaitRollbackWarning(a);
+      awaitRollbackWarning(b);
       String plan = admin.shell("recover");
-      System.out.println(plan);
       assertTrue(plan.contains("instance/pg: "), plan);
       String outcome =
           admin.shell("recover", "--confirm", plan.substring(plan.lastIndexOf(' ') + 1));
@@ -79,6 +80,15 @@ class RollbackGuideIT {
       admin.shell("backup:create", "Orders");
       assertEquals("Nothing needs recovery.", new AdminClient(b).shell("recover"));
     }
+  }
+
+  /** A server that has found the database missing needs some seconds to connect again. */
+  private static void awaitRollbackWarning(FelixServer server) {
+    AdminClient admin = new AdminClient(server);
+    Waits.until(
+        () -> "the server warns: " + admin.get("api/health").body(),
+        () -> admin.isServing("api/health", "was found rolled back"));
+    server.awaitServing("pg");
   }
 
   private static void awaitHealthy(AdminClient admin) {

@@ -102,6 +102,22 @@ class StoreRollbackTest extends DeploymentsFixture {
   }
 
   @Test
+  void writesNoFirstTokenForTimelineThatHasEnded() throws IOException {
+    first.engine.host.metadata().delete(MetadataCollection.STORE_OWNER, "token");
+    first
+        .context
+        .stores()
+        .store()
+        .delete("deployments/" + first.engine.host.deploymentId() + ".owner");
+    replaceHome(dump());
+
+    first.saver.run();
+
+    awaitNewTimeline();
+    assertEquals(List.of(), first.findings.findings());
+  }
+
+  @Test
   void restoresBothTimelinesAfterLastWriterOfTokenHasDied() throws IOException {
     Path dump = dump();
     first.put("Music", 1, "lost");
@@ -324,8 +340,16 @@ class StoreRollbackTest extends DeploymentsFixture {
 
   /** Restores the home under the running server, which then starts a timeline. */
   private void rollBackTo(Path dump) {
+    replaceHome(dump);
+    awaitNewTimeline();
+  }
+
+  private void replaceHome(Path dump) {
     first.engine.deployment.timelines.review("local", TestEngine.deadline());
     openHome(dump);
+  }
+
+  private void awaitNewTimeline() {
     first.engine.clock.advanceUntil(
         "the home serves on a new timeline",
         () ->

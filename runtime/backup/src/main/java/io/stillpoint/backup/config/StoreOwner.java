@@ -198,7 +198,7 @@ public final class StoreOwner {
                 UUID.randomUUID().toString(),
                 deployments,
                 home,
-                keepsTimeline ? own.timeline() : timelines.current(home)));
+                keepsTimeline ? own.timeline() : timelines.readHome()));
     try {
       metadata.replace(COLLECTION, TOKEN, reading.row(), next);
       store.put(fileOf(reading.deployment()), next);

@@ -49,6 +49,14 @@ public final class KnownTimelines {
   }
 
   /**
+   * Like {@link #home}, but also knows a timeline that another server has just begun. Blocks, and
+   * fails as {@link Metadata} does, also until a recent rollback has its timeline.
+   */
+  public @Nullable String readHome() {
+    return timelines.readHomeHistory().map(history -> history.current().id()).orElse(null);
+  }
+
+  /**
    * Returns whether the metadata store was rolled back after it accepted some work. If so, that
    * work may have ended or been canceled in the part that is lost. Blocks, and fails as {@link
    * Metadata} does.
