@@ -9,18 +9,36 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.zip.Deflater;
 
-/** Writes copies of the SQLite bundle with modified manifests. */
+/** Writes modified copies of shipped bundles, by default of the SQLite bundle. */
 public final class BundleJar {
   static final String SQLITE = "bundles/2-storage/stillpoint-sqlite.jar";
+
+  private static final Map<String, String> COMPONENTS =
+      Map.of(
+          "postgres",
+          "io.stillpoint.postgres.PostgresComponent",
+          "sqlite",
+          "io.stillpoint.sqlite.SqliteComponent");
+  private static final List<Class<?>> DEFECT_CLASSES =
+      List.of(
+          DefectiveComponent.class,
+          DefectiveComponent.Activator.class,
+          DefectiveStorage.class,
+          RecodedSortKeys.class);
 
   private BundleJar() {}
 
@@ -60,28 +78,89 @@ public final class BundleJar {
    * @param defect a constant of {@link DefectiveComponent}, or empty
    */
   public static Path acme(Path to, String version, int schema, String defect) throws IOException {
-    String component = DefectiveComponent.class.getName();
-    withHeaders(
-        "bundles/2-storage/stillpoint-postgres.jar",
+    return defective(
+        "postgres",
         to,
         Map.of(
             "Bundle-SymbolicName",
             "com.acme",
             "Bundle-Version",
             version,
-            "Defect",
-            defect,
             "Provide-Capability",
             "stillpoint.backend;stillpoint.backend=acme;pid=com.acme;settings=io.stillpoint.postgres.Settings;schema="
                 + schema),
+        "com.acme",
+        defect);
+  }
+
+  /**
+   * Writes a new version of a shipped backend.
+   *
+   * @param backend {@code postgres} or {@code sqlite}
+   * @param schemaIncrease is added to the schema in the manifest; the database is not migrated
+   * @param defect a constant of {@link DefectiveComponent}, or empty
+   */
+  public static Path shipped(
+      String backend, Path to, String version, int schemaIncrease, String defect)
+      throws IOException {
+    try (JarFile from = new JarFile(inDistribution(storageBundle(backend)).toFile())) {
+      String capability =
+          Pattern.compile("(?<=schema=)\\d+")
+              .matcher(from.getManifest().getMainAttributes().getValue("Provide-Capability"))
+              .replaceFirst(
+                  schema -> String.valueOf(Integer.parseInt(schema.group()) + schemaIncrease));
+      return defective(
+          backend,
+          to,
+          Map.of("Bundle-Version", version, "Provide-Capability", capability),
+          "io.stillpoint." + backend,
+          defect);
+    }
+  }
+
+  /** Returns the IDs of the processes that have started a jar with a defect. */
+  public static Set<Long> startedBy(Path jar) throws IOException {
+    Path starts = Path.of(jar + DefectiveComponent.STARTS_SUFFIX);
+    return Files.exists(starts)
+        ? Files.readAllLines(starts).stream().map(Long::valueOf).collect(Collectors.toSet())
+        : Set.of();
+  }
+
+  /** Ends the present and future hangs of a jar. Deleting the jar's folder does the same. */
+  public static void endHangs(Path jar) throws IOException {
+    Files.writeString(Path.of(jar + DefectiveComponent.RELEASE_SUFFIX), "");
+  }
+
+  private static String storageBundle(String backend) {
+    return "bundles/2-storage/stillpoint-" + backend + ".jar";
+  }
+
+  private static Path defective(
+      String backend, Path to, Map<String, String> identity, String pid, String defect)
+      throws IOException {
+    String component = COMPONENTS.get(backend);
+    Map<String, String> headers = new HashMap<>(identity);
+    headers.put(DefectiveComponent.DEFECT_HEADER, defect);
+    headers.put(DefectiveComponent.COMPONENT_HEADER, component);
+    if (!defect.isEmpty()) {
+      headers.put(DefectiveComponent.JAR_HEADER, to.toAbsolutePath().toString());
+      headers.put("Bundle-Activator", DefectiveComponent.Activator.class.getName());
+    }
+    withHeaders(
+        storageBundle(backend),
+        to,
+        headers,
         xml ->
-            xml.replace("\"io.stillpoint.postgres\"", "\"com.acme\"")
-                .replace("io.stillpoint.postgres.PostgresComponent", component));
-    String entry = "/" + component.replace('.', '/') + ".class";
-    try (FileSystem jar = FileSystems.newFileSystem(to);
-        InputStream in = BundleJar.class.getResourceAsStream(entry)) {
-      Files.createDirectories(jar.getPath(entry).getParent());
-      Files.copy(in, jar.getPath(entry));
+            xml.replace("\"io.stillpoint." + backend + "\"", "\"" + pid + "\"")
+                .replace(component, DefectiveComponent.class.getName()));
+    try (FileSystem jar = FileSystems.newFileSystem(to)) {
+      for (Class<?> type : DEFECT_CLASSES) {
+        String entry = "/" + type.getName().replace('.', '/') + ".class";
+        try (InputStream in = type.getResourceAsStream(entry)) {
+          Files.createDirectories(jar.getPath(entry).getParent());
+          Files.copy(in, jar.getPath(entry));
+        }
+      }
     }
     return to;
   }

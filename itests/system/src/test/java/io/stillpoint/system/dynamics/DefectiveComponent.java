@@ -1,66 +1,180 @@
 package io.stillpoint.system.dynamics;
 
+import io.stillpoint.api.storage.StorageEngine;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 
 /**
- * Runs the PostgreSQL backend with a defect. {@link BundleJar#acme} copies this one class file into
- * the bundle.
+ * Runs a shipped backend with the defect that its manifest names. {@link BundleJar} copies this
+ * class into the bundle. Each constant is also a valid qualifier of a version.
  */
 public final class DefectiveComponent {
   public static final String THROWS = "throws";
+
+  /** Only for PostgreSQL. */
   public static final String STAYS_CONNECTING = "connecting";
+
+  // These throw IllegalStateException from the method of that name.
   public static final String FAILS_COMMITS = "commit";
   public static final String FAILS_SNAPSHOTS = "openTableSnapshot";
-
-  /** Passes the probe. */
   public static final String FAILS_SCANS = "range";
 
+  // These ignore interrupts, and last until BundleJar.endHangs.
+  public static final String HANGS_STARTING = "hangsStarting";
+  public static final String HANGS_STOPPING = "hangsStopping";
+  public static final String ACTIVATOR_HANGS_STARTING = "activatorHangsStarting";
+  public static final String ACTIVATOR_HANGS_STOPPING = "activatorHangsStopping";
+
+  /** Agrees with itself, but does not find the sort keys that other versions wrote. */
+  public static final String RECODES_SORT_KEYS = "recodesSortKeys";
+
+  /** Fails every range read with an {@code InternalException}. */
+  public static final String FAILS_RANGES = "failsRanges";
+
+  /** Orders each page of a partition by signed bytes. */
+  public static final String WRONG_ORDER = "wrongOrder";
+
+  /** Includes the upper bound of a range. */
+  public static final String WRONG_BOUNDS = "wrongBounds";
+
+  /** Takes the expectation of a write ID as met. */
+  public static final String IGNORES_CONDITIONS = "ignoresConditions";
+
+  /** Reports a mismatch, but applies the changes that precede it. */
+  public static final String NOT_ATOMIC = "notAtomic";
+
+  /** Acknowledges deletions of entries without applying them. */
+  public static final String IGNORES_DELETES = "ignoresDeletes";
+
+  /** Passes the probe, but fails every third read or commit of users' tables. */
+  public static final String FAILS_SOME_USER_CALLS = "failsSomeUserCalls";
+
+  /** Passes the probe, but throws a runtime exception from each range read of users' tables. */
+  public static final String FAILS_USER_SCANS = "failsUserScans";
+
+  static final String DEFECT_HEADER = "Defect";
+  static final String COMPONENT_HEADER = "Defect-Component";
+
+  /** The path at which the test wrote the jar. The next two files lie beside it. */
+  static final String JAR_HEADER = "Defect-Jar";
+
+  static final String STARTS_SUFFIX = ".starts";
+  static final String RELEASE_SUFFIX = ".release";
+
+  /** Records which processes start the bundle, and has the defects of an activator. */
+  public static final class Activator implements BundleActivator {
+    @Override
+    public void start(BundleContext context) throws IOException {
+      Files.writeString(
+          Path.of(header(context, JAR_HEADER) + STARTS_SUFFIX),
+          ProcessHandle.current().pid() + "\n",
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND);
+      hangIf(ACTIVATOR_HANGS_STARTING, context);
+    }
+
+    @Override
+    public void stop(BundleContext context) {
+      hangIf(ACTIVATOR_HANGS_STOPPING, context);
+    }
+  }
+
+  private final BundleContext context;
+  private final String defect;
   private final Object real;
 
   public DefectiveComponent(BundleContext context, Map<String, Object> configuration)
       throws ReflectiveOperationException {
-    String defect = context.getBundle().getHeaders().get("Defect");
+    this.context = context;
+    defect = header(context, DEFECT_HEADER);
     Map<String, Object> settings = new HashMap<>(configuration);
     if (defect.equals(THROWS)) {
       throw new IllegalStateException("planted defect");
     } else if (defect.equals(STAYS_CONNECTING)) {
       settings.put("port", "1");
     }
+    hangIf(HANGS_STARTING, context);
     real =
-        Class.forName("io.stillpoint.postgres.PostgresComponent")
+        Class.forName(header(context, COMPONENT_HEADER))
             .getConstructor(BundleContext.class, Map.class)
-            .newInstance(failing(defect, BundleContext.class, context), settings);
+            .newInstance(registeringDefectiveServices(), settings);
   }
 
-  /** Makes a method fail, in an object and in the services that are registered through it. */
-  private static Object failing(String name, Class<?> type, Object target) {
-    return Proxy.newProxyInstance(
-        DefectiveComponent.class.getClassLoader(),
-        new Class<?>[] {type},
+  private Object registeringDefectiveServices() {
+    return proxy(
+        BundleContext.class,
         (proxy, method, arguments) -> {
-          if (method.getName().equals(name)) {
+          if (method.getName().equals("registerService")
+              && arguments[0] instanceof Class<?> type
+              && type.isInterface()) {
+            arguments[1] = defective(type, arguments[1]);
+          }
+          return forward(context, method, arguments);
+        });
+  }
+
+  private Object defective(Class<?> type, Object service) {
+    if (defect.equals(RECODES_SORT_KEYS)) {
+      return RecodedSortKeys.wrap(type, service);
+    }
+    Object target =
+        type == StorageEngine.class
+            ? proxy(type, new DefectiveStorage(defect, (StorageEngine) service))
+            : service;
+    return proxy(
+        type,
+        (proxy, method, arguments) -> {
+          if (method.getName().equals(defect)) {
             throw new IllegalStateException("planted defect");
-          } else if (method.getName().equals("registerService")
-              && arguments[0] instanceof Class<?> service
-              && service.isInterface()) {
-            arguments[1] = failing(name, service, arguments[1]);
           }
-          try {
-            return method.invoke(target, arguments);
-          } catch (InvocationTargetException e) {
-            throw e.getCause();
-          }
+          return forward(target, method, arguments);
         });
   }
 
   void deactivate() throws ReflectiveOperationException {
+    hangIf(HANGS_STOPPING, context);
     Method deactivate = real.getClass().getSuperclass().getDeclaredMethod("deactivate");
     deactivate.setAccessible(true);
     deactivate.invoke(real);
+  }
+
+  private static void hangIf(String defect, BundleContext context) {
+    if (!header(context, DEFECT_HEADER).equals(defect)) {
+      return;
+    }
+    Path release = Path.of(header(context, JAR_HEADER) + RELEASE_SUFFIX);
+    while (!Files.exists(release) && Files.exists(release.getParent())) {
+      Thread.interrupted();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+    }
+  }
+
+  private static String header(BundleContext context, String name) {
+    return context.getBundle().getHeaders("").get(name);
+  }
+
+  static Object proxy(Class<?> type, InvocationHandler handler) {
+    return Proxy.newProxyInstance(
+        DefectiveComponent.class.getClassLoader(), new Class<?>[] {type}, handler);
+  }
+
+  static Object forward(Object target, Method method, Object[] arguments) throws Throwable {
+    try {
+      return method.invoke(target, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getCause();
+    }
   }
 }
