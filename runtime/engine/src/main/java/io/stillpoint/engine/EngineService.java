@@ -22,12 +22,14 @@ import io.stillpoint.engine.feature.Features;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
+import io.stillpoint.engine.server.SharedInstancesCheck;
 import io.stillpoint.engine.table.lifecycle.TableListeners;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -59,6 +61,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
   private final UsageTracker usage;
   private final RegistryCache registrations;
   private final Scheduler scheduler;
+  private volatile BooleanSupplier readyAmongPeers = () -> true;
 
   /**
    * Whether the sweeper knows the existing tables, which may hold tokens from before this start.
@@ -119,6 +122,12 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
     features.all().forEach(feature -> engine.operations().addAll(feature.operations()));
   }
 
+  /** Makes readiness depend on the other servers. An embedded engine may omit the call. */
+  @Reference
+  public void setSharedInstances(SharedInstancesCheck check) {
+    readyAmongPeers = check::isReady;
+  }
+
   @Override
   public void handle(Request request, Consumer<Response> reply) {
     engine.handler().handle(request, reply);
@@ -131,7 +140,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
 
   @Override
   public boolean isReady() {
-    return registrations.isReady() && authenticator.isReady();
+    return registrations.isReady() && authenticator.isReady() && readyAmongPeers.getAsBoolean();
   }
 
   @Override

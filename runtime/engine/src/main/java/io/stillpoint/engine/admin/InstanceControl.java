@@ -17,11 +17,17 @@ public interface InstanceControl {
    *
    * @param home whether it holds the metadata store
    * @param inMemory whether stopping its bundle would lose tables
+   * @param shared whether its database may be open several times, unlike an embedded one
    * @param failed whether it is FAILED or was rejected, so that waiting is unlikely to help
    * @param problem why it is not serving; empty if it is
    */
   record Instance(
-      String name, boolean home, boolean inMemory, boolean failed, Optional<String> problem) {
+      String name,
+      boolean home,
+      boolean inMemory,
+      boolean shared,
+      boolean failed,
+      Optional<String> problem) {
     public boolean isServing() {
       return problem.isEmpty();
     }
@@ -64,4 +70,15 @@ public interface InstanceControl {
 
   /** Returns the time limits in effect, which may change at any time. Does not block. */
   RolloutSettings timeLimits();
+
+  /**
+   * Stops using the present and future services of a bundle that cannot be stopped. They may be
+   * half closed, or belong to a version that was rejected.
+   *
+   * @param instances the instances that the bundle should provide
+   */
+  void abandon(long bundleId, List<String> instances);
+
+  /** Accepts the services that an abandoned bundle registers from now on. */
+  void readmit(long bundleId);
 }

@@ -44,6 +44,9 @@ public final class BackendServices {
   private final GenericStores genericStores = new GenericStores();
   private final boolean skipAdmission;
 
+  /** The instances of the bundles whose services are disregarded, by bundle ID. */
+  private final Map<Long, List<String>> abandoned = new ConcurrentHashMap<>();
+
   /**
    * Starts the calls of backends that might block (RT-6). The bulkheads and the quarantine bound
    * its threads, which exit when idle.
@@ -125,6 +128,37 @@ public final class BackendServices {
   /** Stops leasing a coordination store. Aborting the instance's storage also ends its calls. */
   public void removeCoordination(CoordinationStore store) {
     remove(store, InstanceServices::coordination, removed -> {}, drained -> {});
+  }
+
+  /** Removes the services of a stuck bundle, and disregards those that it registers later. */
+  void abandon(long bundleId, List<String> names) {
+    abandoned.put(bundleId, List.copyOf(names));
+    for (InstanceServices services : instances.values()) {
+      servicesOf(bundleId, services.coordination()).forEach(this::removeCoordination);
+      servicesOf(bundleId, services.storage()).forEach(this::removeStorage);
+    }
+  }
+
+  private static <S> List<S> servicesOf(long bundleId, ServiceCandidates<S> candidates) {
+    return candidates.all().stream()
+        .filter(registration -> registration.properties().bundleId() == bundleId)
+        .map(Registration::service)
+        .toList();
+  }
+
+  void readmit(long bundleId) {
+    abandoned.remove(bundleId);
+  }
+
+  /** Returns whether an instance is missing because its bundle is stuck. */
+  public boolean isAbandoned(String instance) {
+    return abandoned.values().stream().anyMatch(names -> names.contains(instance));
+  }
+
+  /** Returns a number that changes when an instance's storage service is added or removed. */
+  public long generation(String instance) {
+    InstanceServices services = get(instance);
+    return services == null ? 0 : services.storage().generation();
   }
 
   /**
@@ -214,6 +248,9 @@ public final class BackendServices {
       declared = InstanceProperties.of(properties);
     } catch (IllegalArgumentException e) {
       LOG.error("{} The service is ignored.", e.getMessage());
+      return;
+    }
+    if (abandoned.containsKey(declared.bundleId())) {
       return;
     }
     // Names are never removed: the bulkhead must survive service replacement.

@@ -39,7 +39,8 @@ public final class DirectoryInstanceControl implements InstanceControl {
     boolean home = state.name().equals(settings.current().home());
     boolean inMemory = !state.rejected() && !state.properties().durable();
     boolean failed = state.isRefused() || state.properties().status() == InstanceStatus.FAILED;
-    return new Instance(state.name(), home, inMemory, failed, state.problem());
+    return new Instance(
+        state.name(), home, inMemory, directory.isShared(state.name()), failed, state.problem());
   }
 
   @Override
@@ -94,5 +95,15 @@ public final class DirectoryInstanceControl implements InstanceControl {
   @Override
   public RolloutSettings timeLimits() {
     return settings.current().rollouts();
+  }
+
+  @Override
+  public void abandon(long bundleId, List<String> instances) {
+    directory.services().abandon(bundleId, instances);
+  }
+
+  @Override
+  public void readmit(long bundleId) {
+    directory.services().readmit(bundleId);
   }
 }

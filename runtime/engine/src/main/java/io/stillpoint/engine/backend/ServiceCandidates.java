@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
 final class ServiceCandidates<S> {
   private final List<Registration<S>> registrations = new CopyOnWriteArrayList<>();
   private volatile @Nullable Registration<S> current;
+  private long generation;
+
+  /** Returns how often a service was added or removed. */
+  synchronized long generation() {
+    return generation;
+  }
 
   /** Returns the selected registration, or null. It is a rejected one only if all are rejected. */
   @Nullable Registration<S> current() {
@@ -39,6 +45,7 @@ final class ServiceCandidates<S> {
 
   synchronized void add(Registration<S> registration) {
     registrations.add(registration);
+    generation++;
     reselect();
   }
 
@@ -47,6 +54,7 @@ final class ServiceCandidates<S> {
     Registration<S> removed = find(service);
     if (removed != null) {
       registrations.remove(removed);
+      generation++;
       reselect();
     }
     return removed;

@@ -154,6 +154,11 @@ public final class RegistryCache {
         .anyMatch(row -> instances.contains(row.instance()));
   }
 
+  /** Returns whether the last listing has a table on an instance. Does not block. */
+  public boolean listsTableOn(String instance) {
+    return listing.listed().values().stream().anyMatch(row -> row.instance().equals(instance));
+  }
+
   /** Returns a table's last known instance if that is serving, or else null. Does not block. */
   @Nullable String servingInstance(String account, String name) {
     Listing current = listing;

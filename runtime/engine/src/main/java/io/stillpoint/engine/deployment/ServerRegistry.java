@@ -1,7 +1,9 @@
 package io.stillpoint.engine.deployment;
 
 import static io.stillpoint.engine.codec.FieldType.EPOCH_MILLIS;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.enumOf;
+import static io.stillpoint.engine.codec.FieldType.listOf;
 import static io.stillpoint.engine.codec.FieldType.mapOf;
 
 import io.stillpoint.api.bytes.Bytes;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.osgi.service.component.annotations.Activate;
@@ -71,13 +74,22 @@ public final class ServerRegistry {
    *
    * @param contact by that server's clock
    * @param instances by name, or by {@link #ANY_OTHER}
+   * @param shared the instances whose databases other servers can use too
    * @param details the fields that only people read
    */
   public record Report(
-      String id, Instant contact, Map<String, Reach> instances, ServerDetails details) {
+      String id,
+      Instant contact,
+      Map<String, Reach> instances,
+      List<String> shared,
+      ServerDetails details) {
 
     public Reach reach(String instance) {
       return instances.getOrDefault(instance, instances.getOrDefault(ANY_OTHER, Reach.NONE));
+    }
+
+    public List<String> servingShared() {
+      return serving().stream().filter(shared::contains).toList();
     }
 
     /** Returns the instances that the server is known to serve. */
@@ -154,17 +166,21 @@ public final class ServerRegistry {
   /**
    * Stores this server's periodic report, and dismisses the servers that are gone. A new server
    * replaces those that have not reported since it started.
+   *
+   * @return the other servers, whether live or not
    */
-  public void heartbeat(Report own, Deadline deadline) {
+  public List<Peer> heartbeat(Report own, Deadline deadline) {
     put(own, deadline);
     sightings.addSilence(HEARTBEAT_INTERVAL);
-    for (Sighting other : look(deadline)) {
+    List<Sighting> others = look(deadline);
+    for (Sighting other : others) {
       boolean replaced = dismissesInherited && other.inherited();
       if (other.silence().compareTo(replaced ? MAX_SILENCE : RETENTION) >= 0
           && delete(other.row(), deadline)) {
         LOG.info("Dismissed server {}, which has stopped reporting.", other.row().key());
       }
     }
+    return toPeers(others);
   }
 
   /**
@@ -185,9 +201,11 @@ public final class ServerRegistry {
 
   /** Returns the other servers by ID, whether live or not. */
   public List<Peer> others(Deadline deadline) {
-    return look(deadline).stream()
-        .map(other -> new Peer(decode(other.row()), other.silence()))
-        .toList();
+    return toPeers(look(deadline));
+  }
+
+  private static List<Peer> toPeers(List<Sighting> others) {
+    return others.stream().map(other -> new Peer(decode(other.row()), other.silence())).toList();
   }
 
   /** Returns the reports of the other live servers, or none if only this one has the store open. */
@@ -243,6 +261,12 @@ public final class ServerRegistry {
                 id,
                 fields.required("contact", EPOCH_MILLIS, Report::contact),
                 fields.required("instances", mapOf(enumOf(Reach.class)), Report::instances),
+                Objects.requireNonNullElse(
+                    fields.optional(
+                        "shared",
+                        listOf(TEXT),
+                        report -> report.shared().isEmpty() ? null : report.shared()),
+                    List.of()),
                 fields.inline(ServerDetails.LAYOUT, Report::details)));
   }
 }

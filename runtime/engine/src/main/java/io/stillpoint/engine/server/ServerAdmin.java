@@ -78,6 +78,7 @@ public final class ServerAdmin implements Servers {
   private final ServerRegistry servers;
   private final KeyFolder keys;
   private final JobMonitor jobs;
+  private final SharedInstancesCheck readiness;
   private final HomeMover mover;
   private final Scheduler scheduler;
   private final Consumer<String> listener;
@@ -117,12 +118,14 @@ public final class ServerAdmin implements Servers {
       @Reference HomeLocator homeLocator,
       @Reference ServerRegistry servers,
       @Reference KeyFolder keys,
-      @Reference JobMonitor jobs) {
+      @Reference JobMonitor jobs,
+      @Reference SharedInstancesCheck readiness) {
     this.context = context;
     this.backends = backends;
     this.metadata = metadata;
     this.keys = keys;
     this.jobs = jobs;
+    this.readiness = readiness;
     mover = new HomeMover(backends, metadata, homeLocator, StepListener.none());
     this.servers = servers;
     startup = backends.clock().after(STARTUP);
@@ -132,8 +135,7 @@ public final class ServerAdmin implements Servers {
     backends.services().addListener(listener);
     scheduler.repeat(this::reportChangedInstances, Duration.ZERO, TICK);
     scheduler.repeat(this::reportHealth, TICK, TICK);
-    scheduler.repeat(
-        () -> ifShared(() -> report(servers::heartbeat)), TICK, ServerRegistry.HEARTBEAT_INTERVAL);
+    scheduler.repeat(this::heartbeat, TICK, ServerRegistry.HEARTBEAT_INTERVAL);
   }
 
   @Override
@@ -264,21 +266,36 @@ public final class ServerAdmin implements Servers {
         });
   }
 
-  private void ifShared(Runnable report) {
+  private void heartbeat() {
+    if (!ifShared(
+        () ->
+            report(
+                (own, deadline) ->
+                    readiness.heartbeatSucceeded(servers.heartbeat(own, deadline))))) {
+      readiness.heartbeatMissed();
+    }
+  }
+
+  /** Returns whether the report was made. */
+  private boolean ifShared(Runnable report) {
     try {
       if (metadata.isShared()) {
         report.run();
+        return true;
       }
     } catch (StorageException | ServiceException e) {
       LOG.debug("Cannot report this server to the others: {}", e.getMessage());
     }
+    return false;
   }
 
   private synchronized void report(BiConsumer<Report, Deadline> store) {
     Map<String, Reach> instances = reach();
     List<Map<String, String>> setup = setup();
+    List<String> shared = instances.keySet().stream().filter(backends::isShared).toList();
     store.accept(
-        ServerReports.toReport(describeSelf(lastHealth), instances), Deadline.after(TIMEOUT));
+        ServerReports.toReport(describeSelf(lastHealth), instances, shared),
+        Deadline.after(TIMEOUT));
     reported = instances;
     reportedSetup = setup;
   }

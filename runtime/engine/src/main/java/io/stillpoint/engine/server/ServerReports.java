@@ -6,6 +6,7 @@ import io.stillpoint.engine.deployment.ServerDetails;
 import io.stillpoint.engine.deployment.ServerRegistry.Peer;
 import io.stillpoint.engine.deployment.ServerRegistry.Reach;
 import io.stillpoint.engine.deployment.ServerRegistry.Report;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -13,11 +14,12 @@ import java.util.stream.Stream;
 final class ServerReports {
   private ServerReports() {}
 
-  static Report toReport(Summary server, Map<String, Reach> instances) {
+  static Report toReport(Summary server, Map<String, Reach> instances, List<String> shared) {
     return new Report(
         server.id(),
         server.lastContact(),
         instances,
+        shared,
         new ServerDetails(
             server.host(),
             server.address(),

@@ -1,0 +1,118 @@
+package io.stillpoint.engine.server;
+
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.catalog.RegistryCache;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.ServerRegistry.Peer;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.felix.hc.api.HealthCheck;
+import org.apache.felix.hc.api.Result;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Fails readiness while another server would serve clients better; see {@link PeerComparison}.
+ *
+ * <p>Without its home, a server cannot read the others' reports. It then asks what came first. If
+ * the metadata store answered until this server stopped or replaced the home's service, the fault
+ * is here. Otherwise the database may be down for all. Thread-safe, and never blocks.
+ */
+@Component(
+    service = {SharedInstancesCheck.class, HealthCheck.class},
+    property = {"hc.name=shared instances", "hc.tags=ready"})
+public final class SharedInstancesCheck implements HealthCheck {
+  private final BackendDirectory backends;
+  private final Metadata metadata;
+  private final RegistryCache tables;
+
+  private volatile PeerComparison comparison = PeerComparison.NO_PEERS;
+
+  /** The generation of the home's service through which the reports were last read. */
+  private volatile long workingHome;
+
+  @Activate
+  public SharedInstancesCheck(
+      @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
+      @Reference TableDirectory directory) {
+    this.backends = backends;
+    this.metadata = metadata;
+    tables = directory.registrations();
+  }
+
+  void heartbeatSucceeded(List<Peer> peers) {
+    workingHome = homeGeneration();
+    comparison = comparison.after(peers, ownInstances());
+  }
+
+  /** Forgets the reports, which age unnoticed, unless this server has cut itself off from them. */
+  void heartbeatMissed() {
+    if (!isPaused(metadata.home()) && !hasBrokenItsHome()) {
+      comparison = PeerComparison.NO_PEERS;
+    }
+  }
+
+  public boolean isReady() {
+    return problem().isEmpty();
+  }
+
+  @Override
+  public Result execute() {
+    return problem()
+        .map(text -> new Result(Result.Status.CRITICAL, text + " See backend:list."))
+        .orElseGet(() -> new Result(Result.Status.OK, "No other server serves more"));
+  }
+
+  private Optional<String> problem() {
+    String home = metadata.home();
+    if (backends.services().isAbandoned(home)) {
+      return Optional.of("The bundle of the home instance '" + home + "' is stuck.");
+    } else if (comparison.hasPeers() && !isPaused(home) && hasBrokenItsHome()) {
+      return Optional.of(
+          "The home instance '" + home + "' has not worked since this server stopped it.");
+    }
+    return comparison
+        .findBetterThan(ownInstances())
+        .map(
+            better ->
+                "Server %s serves %s, and this server does not."
+                    .formatted(better.server(), String.join(", ", better.instances())));
+  }
+
+  private boolean hasBrokenItsHome() {
+    return homeGeneration() != workingHome && tables.outage().isPresent();
+  }
+
+  private long homeGeneration() {
+    return backends.services().generation(metadata.home());
+  }
+
+  private PeerComparison.Own ownInstances() {
+    Set<String> running =
+        backends.instances().stream().map(InstanceState::name).collect(Collectors.toSet());
+    return new PeerComparison.Own(
+        running.stream()
+            .filter(name -> backends.isServing(name) && backends.isShared(name))
+            .collect(Collectors.toSet()),
+        name -> running.contains(name) && isOut(name),
+        // An instance that a rollout is adding or removing holds no table.
+        name ->
+            !running.contains(name)
+                && isOut(name)
+                && (backends.services().isAbandoned(name) || tables.listsTableOn(name)));
+  }
+
+  private boolean isOut(String instance) {
+    return !isPaused(instance) && !backends.isServing(instance);
+  }
+
+  private boolean isPaused(String instance) {
+    return backends.suspensions().find(instance) != null;
+  }
+}
