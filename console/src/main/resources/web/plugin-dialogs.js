@@ -18,14 +18,15 @@ export function signers(plugin) {
 }
 
 const ROLLED_OUT = ['install', 'update', 'rollback', 'uninstall'];
+const FLAGS = ['discard', 'yes', 'upgrade-schema', 'local'];
 
-const box = (name, text) => el('label.check', el('input', { type: 'checkbox', name, required: true }), text);
+const box = (name, text, required = true) => el('label.check', el('input', { type: 'checkbox', name, required }), text);
 
 function begin(action, request, fields) {
   lastAction.error = null;
   close();
   document.getElementById('changes')?.scrollIntoView();
-  const flags = Object.fromEntries(['discard', 'yes', 'upgrade-schema'].map((flag) => [flag, fields.has(flag)]));
+  const flags = Object.fromEntries(FLAGS.map((flag) => [flag, fields.has(flag)]));
   post(`plugins/${action}`, { ...request, ...flags, 'no-wait': ROLLED_OUT.includes(action) })
     .catch((error) => (lastAction.error = error.message));
 }
@@ -45,6 +46,7 @@ const ACTIONS = {
   stop: ['Stop', 'On this server, its tables return 503 until you start it or the server restarts.'],
   uninstall: ['Uninstall', 'All servers remove it. Its databases are kept, but its tables return 503 until you install it again.'],
   rollback: ['Roll back', 'All servers return to the version before the last update. Requests pause briefly.'],
+  shipped: ['Use shipped', 'Each server returns to the bundle of its own distribution. Requests pause briefly.'],
   lift: ['Lift quarantine of', 'The instance serves again at once, and its violations are forgotten.'],
   clear: ['Clear violations of', 'The instance keeps serving, and its violations are forgotten.'],
 };
@@ -54,10 +56,13 @@ export function actionButton(action, name, label, instances) {
   const [phrase, effect] = ACTIONS[action];
   const verb = phrase.replace(/ of$/, '');
   const danger = ['stop', 'uninstall'].includes(action);
-  const submit = (fields) => begin(action === 'clear' ? 'lift' : action, { name }, fields);
+  const shipped = action === 'shipped';
+  const command = { clear: 'lift', shipped: 'rollback' }[action] ?? action;
+  const submit = (fields) => begin(command, { name, shipped }, fields);
   const ask = () => showDialog(h(Form, { title: `${phrase} ${label}?`, action: verb, danger, submit },
     el('p', effect),
-    (danger || action === 'rollback') && confirmations(instances, action === 'stop')));
+    shipped && box('local', 'Pin it on this server only', false),
+    (danger || command === 'rollback') && confirmations(instances, action === 'stop')));
   return button(verb, ask, 'plain', { key: action, 'aria-label': `${phrase} ${label}` });
 }
 

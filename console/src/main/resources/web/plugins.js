@@ -38,12 +38,14 @@ function pluginRow(plugin, status, instances) {
     el('div',
       own.length === 0 ? 'No instances' : own.map(({ instance }) => [chip(instance), ' ']),
       el('.caption', signers(plugin)),
-      el('.caption', owner(plugin))),
+      el('.caption', owner(plugin)),
+      plugin.notes.map((note) => el('.caption', note))),
     el('.actions',
       changeable && status.mayUpload &&
         button('Update', update, 'plain', { 'aria-label': `Update ${plugin.backend}` }),
       action(plugin.state === 'ACTIVE' ? 'stop' : 'start'),
       changeable && action('rollback'),
+      plugin.shipped && (plugin.owner !== 'DISTRIBUTION' || plugin.notes.length > 0) && action('shipped'),
       changeable && !own.some((row) => row.home) && action('uninstall')));
 }
 

@@ -46,6 +46,7 @@ public final class BackendList extends ReadOnlyCommand {
 
   private static String formatPlugins(List<PluginSummary> installed) {
     TextTable table = new TextTable("BACKEND", "BUNDLE", "VERSION", "OWNER", "FILE");
+    TextTable notes = TextTable.fields();
     for (PluginSummary row : installed) {
       table.row(
           row.backend(),
@@ -53,8 +54,9 @@ public final class BackendList extends ReadOnlyCommand {
           row.version(),
           row.owner().orElseThrow().name().toLowerCase(Locale.ROOT),
           String.join(", ", row.files()));
+      notes.field(row.backend(), String.join(" ", row.notes()));
     }
-    return table.toString();
+    return TextTable.join(table, notes);
   }
 
   private static String format(List<BackendSummary> instances) {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
     header = "Returns a backend to its previous version on all servers.",
     description =
         "Works like backend:update. A second rollback undoes the first. A schema upgrade cannot be rolled back.",
-    footer = {"  backend:rollback acme"})
+    footer = {"  backend:rollback acme", "  backend:rollback postgres --shipped"})
 public final class BackendRollback extends PluginCommand {
   @Parameters(paramLabel = "BACKEND", description = "A backend name or bundle symbolic name.")
   String backend;
@@ -24,8 +24,15 @@ public final class BackendRollback extends PluginCommand {
   @Option(names = "--discard", description = "Proceed even if in-memory tables will be lost.")
   boolean discard;
 
+  @Option(
+      names = "--shipped",
+      description = "Return to the bundle that is shipped with the server.")
+  boolean shipped;
+
   @Override
   PluginRollouts.Started start(PluginRollouts plugins) {
-    return plugins.rollBack(backend, discard, local);
+    return shipped
+        ? plugins.returnToShipped(backend, discard, local)
+        : plugins.rollBack(backend, discard, local);
   }
 }

@@ -190,7 +190,7 @@ public final class PluginApi {
 
   private Object command(Invoker operator, String command, String argument, JsonNode body) {
     Stream<String> flags =
-        Stream.of("discard", "yes", "upgrade-schema", "no-wait")
+        Stream.of("discard", "yes", "upgrade-schema", "no-wait", "shipped", "local")
             .filter(flag -> body.path(flag).booleanValue())
             .map("--"::concat);
     String[] arguments = Stream.concat(Stream.of(argument), flags).toArray(String[]::new);

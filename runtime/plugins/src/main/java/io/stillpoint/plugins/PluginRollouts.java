@@ -23,6 +23,9 @@ public interface PluginRollouts {
 
   Started rollBack(String backend, boolean discard, boolean local);
 
+  /** Returns each server to the bundle of its own distribution, unless that lowers the schema. */
+  Started returnToShipped(String backend, boolean discard, boolean local);
+
   /** Uninstalls a bundle, unless it provides the home instance. */
   Started uninstall(String backend, boolean discard, boolean local);
 }

@@ -11,6 +11,9 @@ import java.util.Optional;
  * @param state empty for a jar
  * @param owner empty for a jar
  * @param files the jars in {@code deploy/} that contain an installed bundle
+ * @param shipped whether the distribution has a version of the bundle
+ * @param notes which overrides the shipped version supersedes, and which hide it although it is
+ *     newer
  * @param signers the certificates whose valid signatures cover every entry, trusted or not; empty
  *     while a change prevents their verification
  */
@@ -22,6 +25,8 @@ public record PluginSummary(
     Optional<BundleState> state,
     Optional<PluginOwner> owner,
     List<String> files,
+    boolean shipped,
+    List<String> notes,
     Optional<List<Signer>> signers) {
   /** A certificate's distinguished name, and its SHA-256 in lowercase hexadecimal. */
   public record Signer(String subject, String sha256) {}

@@ -50,7 +50,10 @@ public interface Plugins {
   /** Reads which jars the trust policy accepts now. */
   TrustMode trust();
 
-  /** Describes each pin, and each plugin that the server had to start without. */
+  /**
+   * Describes each pin, each outdated override that needs action, and each plugin that the server
+   * had to start without.
+   */
   List<String> warnings();
 
   /** Returns the rejected changes to {@code deploy/}, ordered by file name. */

@@ -112,6 +112,39 @@ class PluginOwnersIT {
   }
 
   @Test
+  void reportsASupersededFileWithoutResolvingIt() throws Exception {
+    Path jar =
+        BundleJar.withHeaders(
+            jars.resolve("old.jar"),
+            Map.of("Bundle-Version", "0.0.1", "Import-Package", "com.example.gone"));
+    Path file = Files.copy(jar, data.resolve("deploy/old.jar"));
+    try {
+      Waits.until("health warns", () -> health("plugins").contains("deploy/old.jar is superseded"));
+      assertTrue(listed("sqlite").endsWith(" distribution"));
+    } finally {
+      Files.delete(file);
+    }
+  }
+
+  @Test
+  void pinsAnOlderVersionAndThenTheShippedOne() throws Exception {
+    String shipped = listed("postgres");
+    Path jar = BundleJar.shipped("postgres", jars.resolve("postgres.jar"), "0.0.1", 0, "");
+    admin.shell("backend:update", jar.toString(), "--local");
+    assertTrue(health("plugins").contains("pin hides the newer shipped"));
+    admin.shell("backend:rollback", "postgres", "--shipped", "--local");
+    assertEquals(shipped.replace("distribution", "pin"), listed("postgres"));
+    admin.shell("backend:update", "postgres", "--unpin");
+  }
+
+  @Test
+  void bringsBackAnUninstalledShippedBundle() {
+    admin.shell("backend:uninstall", "mongodb");
+    admin.shell("backend:rollback", "mongodb", "--shipped");
+    assertTrue(listed("mongodb").endsWith(" distribution"));
+  }
+
+  @Test
   void holdsPinThroughARolloutAndThenFollowsIt() throws Exception {
     admin.shell("backend:install", jar("held", 1));
     admin.shell("backend:update", jar("held", 2), "--local");

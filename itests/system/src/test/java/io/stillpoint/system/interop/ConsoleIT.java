@@ -227,6 +227,10 @@ class ConsoleIT {
     }
     browser.awaitText("sqlite 0.1.7 \\S+ Active local Signed by CN=Example Vendor");
     browser.screenshots("plugin-changes");
+    browser.click("Use shipped sqlite");
+    browser.awaitText("Pin it on this server only");
+    browser.click("Use shipped");
+    browser.awaitText("sqlite 0.1.0\\S* \\S+ Active local Not signed Shipped with the server");
   }
 
   @Test

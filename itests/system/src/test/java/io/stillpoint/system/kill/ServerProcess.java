@@ -72,11 +72,18 @@ public final class ServerProcess implements AutoCloseable {
    */
   public static ServerProcess start(Path data, Map<String, List<String>> files)
       throws IOException, InterruptedException {
+    return start(data, files, Map.of());
+  }
+
+  /** Starts a server with a custom configuration and additional environment variables. */
+  static ServerProcess start(
+      Path data, Map<String, List<String>> files, Map<String, String> environment)
+      throws IOException, InterruptedException {
     Path etc = Files.createDirectories(data.resolve("etc"));
     for (Map.Entry<String, List<String>> file : files.entrySet()) {
       Files.write(etc.resolve(file.getKey()), file.getValue());
     }
-    return start(data);
+    return start(data, List.of(), environment);
   }
 
   /**

@@ -74,6 +74,11 @@ final class TestDeployment implements AutoCloseable {
    * Starts a server in a folder that has only the settings of its home instance and its listener.
    */
   ServerProcess join() throws Exception {
+    return join(Map.of());
+  }
+
+  /** Like {@link #join()}, with additional environment variables. */
+  ServerProcess join(Map<String, String> environment) throws Exception {
     adminPorts.add(ServerProcess.freePort());
     Map<String, List<String>> files = new HashMap<>(PostgresServers.homeConfig(home));
     files.put("stillpoint.cfg", ownSettings());
@@ -83,7 +88,7 @@ final class TestDeployment implements AutoCloseable {
             "port=" + adminPorts.get(servers.size()),
             "tlsCertificate=" + folder.resolve("tls.crt"),
             "tlsKey=" + folder.resolve("tls.key")));
-    servers.add(ServerProcess.start(data(servers.size()), files));
+    servers.add(ServerProcess.start(data(servers.size()), files, environment));
     return servers.get(servers.size() - 1);
   }
 

@@ -67,6 +67,7 @@ public final class ServerFramework {
     properties.put("stillpoint.bundles", distribution.folder().toString());
     properties.put("stillpoint.kit", distribution.folder().resolveSibling("lib/kit").toString());
     StartupBundles.Selection selection = new StartupPlugins(distribution, folder).select();
+    selection.notes().forEach(note -> LOG.warn("{}", note));
     if (!selection.problems().isEmpty()) {
       selection.problems().forEach(problem -> LOG.warn("{}", problem));
       properties.put(StartupPlugins.PROBLEMS, String.join(" ", selection.problems()));

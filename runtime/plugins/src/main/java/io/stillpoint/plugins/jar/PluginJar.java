@@ -4,6 +4,7 @@ import io.stillpoint.support.config.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
@@ -135,6 +136,16 @@ public record PluginJar(
       return name.isEmpty() ? "" : name.get(0).names().get(0);
     } catch (IOException e) {
       return "";
+    }
+  }
+
+  /** Reads only the manifest. Returns empty if the file is unreadable or not a backend. */
+  static Optional<Release> release(Path file) {
+    try {
+      PluginJar unhashed = read(file, "", file.toString());
+      return Optional.of(new Release(unhashed.backend, unhashed.version, unhashed.schema));
+    } catch (RejectedJarException e) {
+      return Optional.empty();
     }
   }
 

@@ -175,7 +175,7 @@ public final class PluginStore {
     }
   }
 
-  private Path fileOf(Source.Stored stored) {
+  Path fileOf(Source.Stored stored) {
     return folder.resolve(stored.sha256() + ".jar");
   }
 

@@ -5,15 +5,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Chooses the bundles that a server starts with, from its own folders alone. It never falls back to
- * another version of a plugin, which could expose outdated data.
+ * Chooses the bundles that a server starts with, from its own folders alone. It never replaces a
+ * rejected jar with another version, which could expose outdated data.
  */
 public final class StartupBundles {
   /** File name prefix of the private copies made at startup. */
@@ -22,19 +22,23 @@ public final class StartupBundles {
   private final List<BundleFile> distribution;
   private final PluginStore store;
   private final Path etc;
+  private final Overrides overrides;
 
   /**
    * The bundles to install.
    *
    * @param problems for each plugin that is left out, the reason
+   * @param notes which overrides are superseded, or hide a newer shipped bundle
    */
-  public record Selection(List<BundleFile> bundles, List<String> problems) {}
+  public record Selection(List<BundleFile> bundles, List<String> problems, List<String> notes) {}
 
   /** Takes the trust policy from the folder {@code etc}. */
   public StartupBundles(List<BundleFile> distribution, PluginStore store, Path etc) {
     this.distribution = distribution;
     this.store = store;
     this.etc = etc;
+    overrides =
+        new Overrides(new ShippedJars(distribution.stream().map(BundleFile::jar).toList()), store);
   }
 
   /** Pins a jar, which may be a shipped one, for a server that cannot start with its plugins. */
@@ -59,22 +63,27 @@ public final class StartupBundles {
    */
   public Selection select(DeployFolder deploy, Path copies)
       throws IOException, RejectedJarException {
-    Map<Path, PluginJar> deployed = verifiedCopies(deploy, copies);
+    Map<Path, PluginJar> deployed = new HashMap<>();
     Map<String, List<Path>> files = new TreeMap<>();
     store.states().forEach(state -> files.put(state.bundle(), new ArrayList<>()));
-    deployed.forEach(
-        (file, jar) ->
-            files.computeIfAbsent(jar.symbolicName(), bundle -> new ArrayList<>()).add(file));
+    for (Path file : deploy.jars()) {
+      deploy.requireSafePermissions(file);
+      String bundle = PluginJar.symbolicName(file);
+      files.computeIfAbsent(bundle, name -> new ArrayList<>()).add(file);
+      if (!overrides.isSuperseded(bundle, new Source.Deployed(file))) {
+        deployed.put(file, verifiedCopy(file, copies));
+      }
+    }
 
     Map<String, Optional<PluginJar>> replacements = new TreeMap<>();
     List<String> problems = new ArrayList<>();
+    List<String> notes = new ArrayList<>();
     for (Map.Entry<String, List<Path>> plugin : files.entrySet()) {
       String bundle = plugin.getKey();
+      PluginOwners owners = overrides.owners(store.stateOf(bundle), plugin.getValue());
+      notes.addAll(owners.notes());
       try {
-        Source source =
-            new PluginOwners(store.stateOf(bundle), plugin.getValue())
-                .withoutCopiesOfDeclared()
-                .source();
+        Source source = owners.withoutCopiesOfDeclared().source();
         if (source instanceof Source.Stored stored) {
           replacements.put(
               bundle, Optional.of(verified(store.read(bundle, stored, TrustPolicy.read(etc)))));
@@ -88,7 +97,8 @@ public final class StartupBundles {
         problems.add("A plugin is not loaded. " + e.getMessage());
       }
     }
-    return new Selection(replacements.isEmpty() ? distribution : replace(replacements), problems);
+    return new Selection(
+        replacements.isEmpty() ? distribution : replace(replacements), problems, notes);
   }
 
   private List<BundleFile> replace(Map<String, Optional<PluginJar>> replacements) {
@@ -100,19 +110,13 @@ public final class StartupBundles {
     return bundles;
   }
 
-  /** Copies the jars before it verifies them, because the originals could change afterward. */
-  private Map<Path, PluginJar> verifiedCopies(DeployFolder deploy, Path copies)
-      throws IOException, RejectedJarException {
-    Map<Path, PluginJar> jars = new LinkedHashMap<>();
-    for (Path file : deploy.jars()) {
-      deploy.requireSafePermissions(file);
-      Path copy = Files.createDirectories(copies).resolve(COPY_PREFIX + file.getFileName());
-      Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
-      PluginJar jar = PluginJar.read(copy, file.toString());
-      TrustPolicy.read(etc).check(jar, file.toString());
-      jars.put(file, verified(jar));
-    }
-    return jars;
+  /** Copies a jar before it verifies it, because the original could change afterward. */
+  private PluginJar verifiedCopy(Path file, Path copies) throws IOException, RejectedJarException {
+    Path copy = Files.createDirectories(copies).resolve(COPY_PREFIX + file.getFileName());
+    Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+    PluginJar jar = PluginJar.read(copy, file.toString());
+    TrustPolicy.read(etc).check(jar, file.toString());
+    return verified(jar);
   }
 
   /** Checks the content, and the contract version to give a clearer error than the resolver. */

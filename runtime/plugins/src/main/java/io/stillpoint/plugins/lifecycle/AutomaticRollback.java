@@ -14,7 +14,6 @@ import io.stillpoint.server.audit.Actor;
 import io.stillpoint.server.audit.AuditEvent;
 import io.stillpoint.support.concurrent.Failures;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import org.osgi.framework.BundleException;
 import org.slf4j.Logger;
@@ -84,8 +83,7 @@ final class AutomaticRollback {
       next = state.withPin(previous);
     }
     // No file has a say: one that has appeared since the update must not prevent the return.
-    PluginChange change =
-        plugins.apply(plugins.plan(new PluginOwners(next, List.of()), Consent.NONE));
+    PluginChange change = plugins.apply(plugins.plan(PluginOwners.exactly(next), Consent.NONE));
     // An operator who reacts to the same fault must not bring the bad version back.
     store.save(next.withPrevious(Optional.empty()));
     return change.withNote(cause);

@@ -10,6 +10,7 @@ import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.PluginOwner;
+import io.stillpoint.plugins.jar.Overrides;
 import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.plugins.jar.PluginOwners;
 import io.stillpoint.plugins.jar.PluginState;
@@ -39,6 +40,7 @@ public final class DeclaredPlugins {
   private final PluginSwitch plugins;
   private final PluginStore store;
   private final DeployedJars deployed;
+  private final Overrides overrides;
   private final JarCopies copies;
   private final BundlePlanner planner;
 
@@ -47,12 +49,14 @@ public final class DeclaredPlugins {
       PluginSwitch plugins,
       PluginStore store,
       DeployedJars deployed,
+      Overrides overrides,
       JarCopies copies,
       BundlePlanner planner) {
     this.runner = runner;
     this.plugins = plugins;
     this.store = store;
     this.deployed = deployed;
+    this.overrides = overrides;
     this.copies = copies;
     this.planner = planner;
   }
@@ -109,6 +113,16 @@ public final class DeclaredPlugins {
         });
   }
 
+  /** Checks that this server could return to the shipped bundle, and returns that declaration. */
+  public Plugin checkReturnToShipped(String bundle) {
+    return runner.call(
+        "Check " + bundle,
+        () -> {
+          requireApplicable(Plugin.shipped(bundle), Occasion.ROLLBACK);
+          return Plugin.shipped(bundle);
+        });
+  }
+
   /** Never returns the jar of a pin or a file, which is not the deployment's to share. */
   public Plugin capture(String bundle) {
     return runner.call(
@@ -137,8 +151,7 @@ public final class DeclaredPlugins {
       throws RejectedJarException, BundleException, InterruptedException, IOException {
     String bundle = plugin.bundle();
     if (terms.occasion() != Occasion.CATCH_UP) {
-      requireNoFile(bundle);
-      requireAvailable(plugin);
+      requireApplicable(plugin, terms.occasion());
     }
     PluginState next = store.stateOf(bundle).withDeclared(sourceOf(plugin));
     PluginOwners owners = deployed.owners(next).withoutCopiesOfDeclared();
@@ -147,7 +160,7 @@ public final class DeclaredPlugins {
     } else if (owners.effective() == PluginOwner.PIN) {
       requireNoUpgradeBehindPin(next, terms);
       // The trust policy also applies to a jar that does not run yet.
-      plugins.read(bundle, next.declared());
+      plugins.read(bundle, owners.declared());
       return plugins.saveOnly(next).withNote(LocalPins.describe(bundle));
     }
     PluginSwitch.Plan plan =
@@ -155,7 +168,7 @@ public final class DeclaredPlugins {
     // If a return were on probation too, a database that hangs would make the servers alternate.
     return terms.occasion() == Occasion.CHANGE
         ? plugins.applyOnProbation(plan)
-        : plugins.apply(plan);
+        : plugins.apply(plan).withNote(String.join(" ", owners.notes()));
   }
 
   /** A schema upgrade cannot be reverted, so a server must not pass one on that it has not run. */
@@ -178,10 +191,14 @@ public final class DeclaredPlugins {
     };
   }
 
-  /** Keeps a return to the shipped bundle from uninstalling the plugin. */
-  private void requireAvailable(Plugin plugin) throws RejectedJarException {
-    if (plugin.origin() == Plugin.Origin.SHIPPED && !copies.isShipped(plugin.bundle())) {
-      throw new RejectedJarException("This server's distribution has no " + plugin.bundle() + ".");
+  /** Refuses an operator's change that cannot take effect on this server. */
+  private void requireApplicable(Plugin plugin, Occasion occasion) throws RejectedJarException {
+    String bundle = plugin.bundle();
+    requireNoFile(bundle);
+    if (plugin.origin() == Plugin.Origin.SHIPPED) {
+      overrides.requireShippedCanReplace(bundle, store.stateOf(bundle).declared());
+    } else if (occasion == Occasion.CHANGE) {
+      overrides.requireNotSuperseded(bundle, sourceOf(plugin));
     }
   }
 
@@ -191,7 +208,7 @@ public final class DeclaredPlugins {
       throw new RejectedJarException(
           "A jar for all servers may have at most 256 MiB. Use --local on each server.");
     }
-    requireNoFile(jar.symbolicName());
+    requireApplicable(declarationOf(jar), Occasion.CHANGE);
     return jar;
   }
 

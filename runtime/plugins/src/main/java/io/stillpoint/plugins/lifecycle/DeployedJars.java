@@ -2,6 +2,7 @@ package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.plugins.jar.DeployFolder;
+import io.stillpoint.plugins.jar.Overrides;
 import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.plugins.jar.PluginOwners;
 import io.stillpoint.plugins.jar.PluginState;
@@ -15,10 +16,12 @@ import java.util.Optional;
 /** Knows which bundle each jar in {@code deploy/} contains. Thread safe. */
 final class DeployedJars {
   private final DeployFolder folder;
+  private final Overrides overrides;
   private Map<Path, Jar> known = Map.of();
 
-  DeployedJars(DeployFolder folder) {
+  DeployedJars(DeployFolder folder, Overrides overrides) {
     this.folder = folder;
+    this.overrides = overrides;
   }
 
   /**
@@ -48,7 +51,7 @@ final class DeployedJars {
 
   /** Returns the owners of a plugin if it had the given state. */
   PluginOwners owners(PluginState state) {
-    return new PluginOwners(
+    return overrides.owners(
         state,
         scan().stream()
             .filter(jar -> jar.bundle().equals(Optional.of(state.bundle())))

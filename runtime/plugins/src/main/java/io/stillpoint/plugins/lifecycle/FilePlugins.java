@@ -6,6 +6,7 @@ import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.PluginOwner;
 import io.stillpoint.plugins.jar.JarVerifier;
+import io.stillpoint.plugins.jar.Overrides;
 import io.stillpoint.plugins.jar.PluginOwners;
 import io.stillpoint.plugins.jar.PluginStore;
 import io.stillpoint.plugins.jar.RejectedJarException;
@@ -27,6 +28,7 @@ final class FilePlugins implements DeployWatcher.Deployer {
   private final PluginSwitch plugins;
   private final PluginStore store;
   private final DeployedJars deployed;
+  private final Overrides overrides;
   private final JarCopies copies;
   private final FrameworkOperations framework;
 
@@ -35,12 +37,14 @@ final class FilePlugins implements DeployWatcher.Deployer {
       PluginSwitch plugins,
       PluginStore store,
       DeployedJars deployed,
+      Overrides overrides,
       JarCopies copies,
       FrameworkOperations framework) {
     this.runner = runner;
     this.plugins = plugins;
     this.store = store;
     this.deployed = deployed;
+    this.overrides = overrides;
     this.copies = copies;
     this.framework = framework;
   }
@@ -72,9 +76,11 @@ final class FilePlugins implements DeployWatcher.Deployer {
 
   private Optional<PluginChange> change(Optional<String> bundle, List<Path> files)
       throws RejectedJarException, BundleException, InterruptedException, IOException {
+    List<Path> checkedAtStart = files;
     if (bundle.isPresent() && !isPartOfServer(bundle.get())) {
-      PluginOwners owners = new PluginOwners(store.stateOf(bundle.get()), files);
+      PluginOwners owners = overrides.owners(store.stateOf(bundle.get()), files);
       owners.requireOneOwner();
+      checkedAtStart = owners.files();
       if (owners.effective() != PluginOwner.PIN) {
         PluginSwitch.Plan plan = plugins.plan(owners, Consent.NONE);
         PluginChange change = plugins.applyOnProbation(plan);
@@ -82,7 +88,7 @@ final class FilePlugins implements DeployWatcher.Deployer {
       }
     }
     // These files do not run now, but a bad one would prevent the next start.
-    for (Path file : files) {
+    for (Path file : checkedAtStart) {
       JarVerifier.verify(copies.copyDeployed(file));
     }
     return Optional.empty();

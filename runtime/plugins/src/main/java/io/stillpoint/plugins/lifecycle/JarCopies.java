@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.osgi.framework.Bundle;
 
 /**
@@ -27,7 +26,6 @@ import org.osgi.framework.Bundle;
  * <p>Not thread safe; {@link ChangeRunner} serializes the changes.
  */
 final class JarCopies {
-  private final Set<String> knownShipped = ConcurrentHashMap.newKeySet();
   private final PluginFolders folders;
   private final PluginStore store;
 
@@ -70,20 +68,13 @@ final class JarCopies {
 
   /** Copies the distribution's jar for a bundle, which needs no trust check. */
   Optional<PluginJar> copyShipped(String bundle) throws IOException, RejectedJarException {
-    Path shipped = folders.shipped(bundle);
+    Path shipped = folders.shipped().find(bundle).orElse(null);
     return shipped == null ? Optional.empty() : Optional.of(copy(shipped));
   }
 
   /** Returns whether the distribution has a readable jar of a bundle. Any thread may poll this. */
   boolean isShipped(String bundle) {
-    try {
-      if (!knownShipped.contains(bundle) && folders.shipped(bundle) != null) {
-        knownShipped.add(bundle);
-      }
-      return knownShipped.contains(bundle);
-    } catch (IOException e) {
-      return false;
-    }
+    return folders.shipped().find(bundle).isPresent();
   }
 
   private static void requireReadable(Path file) throws RejectedJarException {

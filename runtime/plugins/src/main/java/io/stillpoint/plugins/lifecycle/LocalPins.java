@@ -2,6 +2,7 @@ package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.PluginChange;
+import io.stillpoint.plugins.jar.Overrides;
 import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.plugins.jar.PluginState;
 import io.stillpoint.plugins.jar.PluginStore;
@@ -20,6 +21,7 @@ public final class LocalPins {
   private final PluginSwitch plugins;
   private final PluginStore store;
   private final DeployedJars deployed;
+  private final Overrides overrides;
   private final JarCopies copies;
   private final BundlePlanner planner;
 
@@ -28,12 +30,14 @@ public final class LocalPins {
       PluginSwitch plugins,
       PluginStore store,
       DeployedJars deployed,
+      Overrides overrides,
       JarCopies copies,
       BundlePlanner planner) {
     this.runner = runner;
     this.plugins = plugins;
     this.store = store;
     this.deployed = deployed;
+    this.overrides = overrides;
     this.copies = copies;
     this.planner = planner;
   }
@@ -62,6 +66,16 @@ public final class LocalPins {
     return runner.change(
         "Roll back " + bundle,
         () -> plugins.apply(planPin(bundle, requirePrevious(store.stateOf(bundle)), consent)));
+  }
+
+  public PluginChange returnToShipped(String bundle, Consent consent) {
+    return runner.change(
+        "Roll back " + bundle,
+        () -> {
+          PluginState state = store.stateOf(bundle);
+          overrides.requireShippedCanReplace(bundle, state.pinned().orElse(state.declared()));
+          return plugins.apply(planPin(bundle, Source.SHIPPED, consent));
+        });
   }
 
   public PluginChange uninstall(String bundle, Consent consent) {

@@ -1,7 +1,7 @@
 package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.plugins.jar.DeployFolder;
-import io.stillpoint.plugins.jar.PluginJar;
+import io.stillpoint.plugins.jar.ShippedJars;
 import io.stillpoint.server.config.ConfigurationFile;
 import io.stillpoint.support.config.InstanceKeys;
 import java.io.IOException;
@@ -12,8 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,42 +22,27 @@ import org.slf4j.LoggerFactory;
  * @param etc the configuration files
  * @param deploy the jars that add to or override the shipped bundles
  * @param copies private copies of installed jars; safe to delete while the server is stopped
- * @param bundles the shipped jars, or null if the launcher did not provide the location
+ * @param shipped the distribution's jars; none if the launcher did not provide the location
  */
-record PluginFolders(Path etc, DeployFolder deploy, Path copies, @Nullable Path bundles) {
+record PluginFolders(Path etc, DeployFolder deploy, Path copies, ShippedJars shipped) {
   private static final Logger LOG = LoggerFactory.getLogger(PluginFolders.class);
 
   /**
    * Reads the locations from framework properties, defaulting to subfolders of {@code
    * stillpoint.data}.
    */
-  static PluginFolders of(BundleContext context) {
+  static PluginFolders of(BundleContext context) throws IOException {
     Path root = dataFolder(context);
     String bundles = context.getProperty("stillpoint.bundles");
     return new PluginFolders(
         folder(context, "stillpoint.etc", root.resolve("etc")),
         new DeployFolder(folder(context, "stillpoint.deploy", root.resolve("deploy"))),
         folder(context, "stillpoint.cache", root.resolve("cache")).resolve("plugins"),
-        bundles == null ? null : Path.of(bundles));
+        bundles == null ? new ShippedJars(List.of()) : ShippedJars.in(Path.of(bundles)));
   }
 
   static Path dataFolder(BundleContext context) {
     return folder(context, "stillpoint.data", Path.of("stillpoint-data")).toAbsolutePath();
-  }
-
-  /** Returns the distribution's jar for a bundle, or null. */
-  @Nullable Path shipped(String symbolicName) throws IOException {
-    if (bundles == null) {
-      return null;
-    }
-    try (Stream<Path> files = Files.walk(bundles)) {
-      for (Path file : files.filter(path -> path.toString().endsWith(".jar")).toList()) {
-        if (PluginJar.symbolicName(file).equals(symbolicName)) {
-          return file;
-        }
-      }
-      return null;
-    }
   }
 
   /**

@@ -16,6 +16,7 @@ import io.stillpoint.plugins.Plugins;
 import io.stillpoint.plugins.RejectedFile;
 import io.stillpoint.plugins.TrustMode;
 import io.stillpoint.plugins.jar.JarSigners;
+import io.stillpoint.plugins.jar.Overrides;
 import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.plugins.jar.PluginOwners;
 import io.stillpoint.plugins.jar.PluginState;
@@ -82,7 +83,8 @@ public final class PluginManager implements Plugins {
     folders = PluginFolders.of(context).createMissing();
     store = new PluginStore(PluginFolders.dataFolder(context));
     copies = new JarCopies(folders, store);
-    deployed = new DeployedJars(folders.deploy());
+    Overrides overrides = new Overrides(folders.shipped(), store);
+    deployed = new DeployedJars(folders.deploy(), overrides);
     signers = new InstalledSigners(folders, journal);
 
     FrameworkOperations framework = new FrameworkOperations(context);
@@ -97,9 +99,9 @@ public final class PluginManager implements Plugins {
     jars = new StoredJars(store, deployment::neededJars);
     runner = new ChangeRunner(journal, copies, jars);
 
-    declared = new DeclaredPlugins(runner, plugins, store, deployed, copies, planner);
-    pins = new LocalPins(runner, plugins, store, deployed, copies, planner);
-    files = new FilePlugins(runner, plugins, store, deployed, copies, framework);
+    declared = new DeclaredPlugins(runner, plugins, store, deployed, overrides, copies, planner);
+    pins = new LocalPins(runner, plugins, store, deployed, overrides, copies, planner);
+    files = new FilePlugins(runner, plugins, store, deployed, overrides, copies, framework);
     watcher = new DeployWatcher(deployed, store, files);
     rollback = new AutomaticRollback(runner, plugins, store, probation, bundles, lifecycle);
     poller = Threads.scheduler("stillpoint-deploy", 1);
@@ -200,6 +202,8 @@ public final class PluginManager implements Plugins {
               Optional.empty(),
               Optional.empty(),
               List.of(),
+              copies.isShipped(jar.symbolicName()),
+              List.of(),
               Optional.of(JarSigners.of(jar.file())));
         });
   }
@@ -220,6 +224,8 @@ public final class PluginManager implements Plugins {
         Optional.of(backend.state()),
         Optional.of(owners.effective()),
         owners.files().stream().map(file -> "deploy/" + file.getFileName()).toList(),
+        copies.isShipped(bundle.getSymbolicName()),
+        owners.notes(),
         signers.of(bundle));
   }
 
@@ -236,6 +242,11 @@ public final class PluginManager implements Plugins {
                 + " was not loaded when this server started; log/stillpoint.log says why. Correct that, and run backend:install or restart the server.");
       }
     }
+    bundles.all().stream()
+        .map(backend -> deployed.owners(store.stateOf(backend.bundle().getSymbolicName())))
+        .flatMap(owners -> owners.notices().stream())
+        .filter(PluginOwners.Notice::needsAction)
+        .forEach(notice -> warnings.add(notice.text()));
     return warnings;
   }
 
@@ -269,6 +280,11 @@ public final class PluginManager implements Plugins {
   /** Returns the symbolic name of an installed backend, or throws {@link AdminException}. */
   public String symbolicName(String backend) {
     return find(backend).bundle().getSymbolicName();
+  }
+
+  /** Like {@link #symbolicName}, and also finds a shipped backend that is not installed. */
+  public String installedOrShipped(String backend) {
+    return folders.shipped().bundleOf(backend).orElseGet(() -> symbolicName(backend));
   }
 
   /** Returns an installed backend, or throws {@link AdminException}. */

@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.osgi.framework.BundleException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes a plugin to a new {@link PluginState}: finds the version that its owner then wants, runs
@@ -23,6 +25,8 @@ import org.osgi.framework.BundleException;
  * <p>Not thread safe; {@link ChangeRunner} serializes the changes.
  */
 final class PluginSwitch {
+  private static final Logger LOG = LoggerFactory.getLogger(PluginSwitch.class);
+
   private final PluginStore store;
   private final PluginFolders folders;
   private final JarCopies copies;
@@ -57,6 +61,7 @@ final class PluginSwitch {
 
   Plan plan(PluginOwners wanted, Consent consent) throws RejectedJarException, IOException {
     String bundle = wanted.state().bundle();
+    wanted.notes().forEach(note -> LOG.warn("{}", note));
     Optional<PluginJar> jar = read(bundle, wanted.source());
     if (jar.isEmpty()) {
       return new Plan(wanted.state(), planner.planToRemove(bundle, consent));
@@ -120,7 +125,7 @@ final class PluginSwitch {
           : plan.state().withPrevious(Optional.empty());
     }
     journal.step(Step.STAGE);
-    Path shipped = folders.shipped(plan.state().bundle());
+    Path shipped = folders.shipped().find(plan.state().bundle()).orElse(null);
     Source previous =
         shipped != null && JarCopies.hasContent(replace.bundle(), shipped)
             ? Source.SHIPPED

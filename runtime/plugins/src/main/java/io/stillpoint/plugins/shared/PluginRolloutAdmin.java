@@ -80,6 +80,15 @@ public final class PluginRolloutAdmin implements PluginRollouts {
   }
 
   @Override
+  public Started returnToShipped(String backend, boolean discard, boolean local) {
+    String bundle = plugins.installedOrShipped(backend);
+    return local
+        ? pinned(pins.returnToShipped(bundle, new Consent(discard, false)))
+        : rollOut(
+            read(), declared.checkReturnToShipped(bundle), new Terms(Occasion.ROLLBACK, discard));
+  }
+
+  @Override
   public Started uninstall(String backend, boolean discard, boolean local) {
     String bundle = plugins.symbolicName(backend);
     Consent consent = new Consent(discard, false);

@@ -1,6 +1,7 @@
 package io.stillpoint.plugins.jar;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which version of a plugin a server starts with, given only its own folders. */
 @Tag("OPS-24")
@@ -111,6 +114,68 @@ class StartupBundlesTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "1.9.0, 1, 1.10.0, 1, true",
+    "1.0.0, 1, 1.0.0, 1, false",
+    "9.0.0, 1, 1.1.0, 2, true",
+    "1.0.1, 2, 1.1.0, 1, false",
+    "1.0.0.fix, 1, 1.0.0, 1, false",
+    "1.0.0.fix, 1, 1.0.1.SNAPSHOT, 1, true",
+    "1.0.0.HF1, 1, 1.0.0.SNAPSHOT, 1, false",
+    "1.0.0, 1, 1.0.0.SNAPSHOT, 1, false",
+    "1.0.0.SNAPSHOT, 1, 1.0.0, 1, true",
+    "1.0.0.RC1, 1, 1.0.0, 1, true",
+    "1.0.0.fix9, 1, 1.0.0.fix10, 1, true"
+  })
+  void supersedesBySchemaAndThenByVersion(
+      String fix, int fixSchema, String shipped, int shippedSchema, boolean superseded)
+      throws Exception {
+    store.save(declared.withDeclared(store.add(jar("fix.jar", "acme", fix, fixSchema))));
+    jar("bundles/acme.jar", "acme", shipped, shippedSchema);
+    assertLoads("acme " + (superseded ? shipped : fix));
+    assertEquals(superseded, select().notes().toString().contains("is superseded"));
+  }
+
+  @Test
+  void supersedesOverridesThatAreNoLongerTrusted() throws Exception {
+    jar("deploy/3.jar", "acme", 3);
+    jar("bundles/acme.jar", "acme", 4);
+    Files.writeString(data.resolve("stillpoint.cfg"), "trust=pinned");
+    assertLoads("acme 4.0.0");
+    assertEquals(2, select().notes().size());
+  }
+
+  @Test
+  void keepsAndReportsAnOlderPin() throws Exception {
+    startup().pin(data.resolve("2.jar"));
+    jar("bundles/acme.jar", "acme", 3);
+    assertLoads("acme 2.0.0");
+    assertTrue(
+        select()
+            .notes()
+            .contains("acme 2.0.0 from this server's pin hides the newer shipped 3.0.0."));
+  }
+
+  @Test
+  void refusesTheShippedBundleInPlaceOfAHigherSchema() throws Exception {
+    Source raised = store.add(jar("fix.jar", "acme", "2", 1));
+    Overrides overrides = new Overrides(ShippedJars.in(data.resolve("bundles")), store);
+    overrides.requireShippedCanReplace("acme", declared.declared());
+    assertThrows(
+        RejectedJarException.class, () -> overrides.requireShippedCanReplace("acme", raised));
+  }
+
+  @Test
+  @Tag("RT-8")
+  void keepsANeededJarAndHashesItAgainAfterTheChange() throws Exception {
+    Source.Stored needed = store.add(jar("3.jar", "acme", 3));
+    store.deleteUnused(Set.of(needed.sha256()));
+    assertTrue(store.isIntact(needed));
+    jar("data/plugins/" + needed.sha256() + ".jar", "acme", 4);
+    assertFalse(store.isIntact(needed));
+  }
+
   private StartupBundles startup() throws IOException {
     return new StartupBundles(distribution, new PluginStore(data), data);
   }
@@ -132,6 +197,10 @@ class StartupBundlesTest {
   }
 
   private PluginJar jar(String path, String bundle, int version) throws Exception {
+    return jar(path, bundle, "" + version, 0);
+  }
+
+  private PluginJar jar(String path, String bundle, String version, int schema) throws Exception {
     Manifest manifest = new Manifest();
     Map.of(
             "Manifest-Version",
@@ -139,11 +208,11 @@ class StartupBundlesTest {
             "Bundle-SymbolicName",
             bundle,
             "Bundle-Version",
-            "" + version,
+            version,
             "Bundle-Activator",
             Consent.class.getName(),
             "Provide-Capability",
-            "stillpoint.backend")
+            "stillpoint.backend;schema=" + schema)
         .forEach(manifest.getMainAttributes()::putValue);
     Path file = data.resolve(path);
     Files.createDirectories(file.getParent());

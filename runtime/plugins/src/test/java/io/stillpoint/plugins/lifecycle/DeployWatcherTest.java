@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.plugins.RejectedFile;
 import io.stillpoint.plugins.jar.DeployFolder;
+import io.stillpoint.plugins.jar.Overrides;
 import io.stillpoint.plugins.jar.PluginState;
 import io.stillpoint.plugins.jar.PluginStore;
+import io.stillpoint.plugins.jar.ShippedJars;
 import io.stillpoint.plugins.jar.Source;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -38,7 +40,12 @@ class DeployWatcherTest {
   @BeforeEach
   void watch() throws IOException {
     store = new PluginStore(folder);
-    watcher = new DeployWatcher(new DeployedJars(new DeployFolder(folder)), store, this::follow);
+    watcher =
+        new DeployWatcher(
+            new DeployedJars(
+                new DeployFolder(folder), new Overrides(new ShippedJars(List.of()), store)),
+            store,
+            this::follow);
   }
 
   private void follow(Optional<String> bundle, List<Path> files) {
