@@ -68,7 +68,7 @@ function jobRow(job) {
     el('div', nameOf(job), caption(job.title)),
     stateOf(job),
     el('div',
-      job.finished || job.stage === 'CONTINUOUS'
+      job.finished || ['CONTINUOUS', 'HALTED'].includes(job.stage)
         ? caption(amount(job), `Started ${format.time(job.startedAt)}`)
         : progressBar(format.words(job.state), job.progress),
       problem(job.problem)),

@@ -9,7 +9,7 @@ import { Component, bar, button, el, facts, h } from './ui.js';
 export const lastAction = {};
 
 /** Shortens the path of an uploaded jar in a message to its name. */
-export const withoutUploadFolder = (message) => message.replaceAll(/\S*\/upload\//g, '');
+export const withoutUploadFolder = (message) => message.replaceAll(/\S*\/upload\/[\w-]+\//g, '');
 
 export function signers(plugin) {
   if (!plugin.signers) return 'Signature not verified yet';

@@ -56,11 +56,13 @@ export function verifyTableButton(account, name, hasArchive) {
 }
 
 export function cancelButton(job) {
-  const subject = `${job.kind} of ${job.table}`;
+  const subject = job.table === '' ? job.kind : `${job.kind} of ${job.table}`;
+  const effect = job.kind === 'rollout'
+    ? 'No further server changes. The others revert, unless the change is a schema upgrade or a rollback.'
+    : 'The job stops and removes its partial files or table. If it is already complete, the result is kept.';
   const submit = () => run('job:cancel', [job.id]);
   const form = { title: `Cancel the ${subject}?`, action: 'Cancel job', dismiss: 'Keep running', danger: true, submit };
-  return opener('Cancel', subject, () => h(Form, form,
-    el('p', 'The job stops and removes its partial files or table. If it is already complete, the result is kept.')));
+  return opener('Cancel', subject, () => h(Form, form, el('p', effect)));
 }
 
 /** Asks where a restore of `source` goes, starts it, and shows the jobs. */

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     header = "Updates a backend bundle on all servers, one at a time.",
     description =
-        "New requests wait during the update, and none fails if those in flight finish within 5 seconds. Open snapshots are closed. If the new bundle does not work, the old one is restored.",
+        "New requests wait during the update, and none fails if those in flight finish within 5 seconds. Open snapshots are closed. If the new bundle does not work, the old one is restored. The first server serves for rollout.canaryMillis before the next one changes. The update takes the place of a running or halted rollout of the same bundle.",
     footer = {
       "  backend:update ./acme-1.1.jar",
       "  backend:update sqlite",

@@ -17,6 +17,7 @@ import picocli.CommandLine.Parameters;
 @CommandName("job:cancel")
 @Command(
     header = "Cancels a job and removes its partial files or table.",
+    description = "A rollout is reverted, or halted if it cannot be.",
     footer = "  job:cancel 01798178400000-5f3a9c1e")
 public final class JobCancel extends ShellCommand {
   @Reference volatile Optional<Jobs> jobService;

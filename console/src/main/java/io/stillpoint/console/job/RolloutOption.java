@@ -21,7 +21,7 @@ public final class RolloutOption {
       return "Any other servers follow; see job:wait " + id + ".";
     }
     JobSummary job = JobDisplay.follow(jobs, id);
-    if (!job.finished()) {
+    if (job.stage().isInProgress()) {
       throw CommandException.failed("Stopped waiting; see job:wait " + id + ".");
     } else if (job.stage() != JobState.Stage.COMPLETED) {
       throw CommandException.failed("The rollout failed. " + job.problem().orElse(""));

@@ -10,7 +10,6 @@ import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,19 +27,17 @@ final class JarUpload {
   private long missingBytes;
   private @Nullable String sha256;
 
-  /** Starts an upload in a folder, and deletes what earlier ones left there. */
+  /** Starts an upload in a subfolder of its own. */
   JarUpload(Path folder, String name, long size) {
     if (size < 1 || size > MAX_BYTES) {
       throw new HttpException(413, "A jar must have from 1 byte to " + (MAX_BYTES >> 20) + " MiB.");
     }
     // The name only labels messages, so it need not be kept exactly.
     String safe = name.replaceAll("[^\\w.-]|^\\.|^$", "_");
-    file = folder.resolve(safe.substring(0, Math.min(safe.length(), MAX_NAME_LENGTH)));
+    file = folder.resolve(id).resolve(safe.substring(0, Math.min(safe.length(), MAX_NAME_LENGTH)));
     missingBytes = size;
-    try (Stream<Path> old = Files.list(Files.createDirectories(folder))) {
-      for (Path each : old.toList()) {
-        Files.delete(each);
-      }
+    try {
+      Files.createDirectories(file.getParent());
       Files.createFile(file);
     } catch (IOException e) {
       throw failure(e);
@@ -92,8 +89,9 @@ final class JarUpload {
   void delete() {
     try {
       Files.deleteIfExists(file);
+      Files.deleteIfExists(file.getParent());
     } catch (IOException e) {
-      // The next upload or server start deletes it.
+      // The next server start deletes it.
     }
   }
 

@@ -30,7 +30,8 @@ import org.osgi.service.component.annotations.Reference;
 
 /**
  * Serves the Plugins page. Its actions run the shell's commands, and so share their safeguards and
- * their audit. The server keeps one upload, which bounds the disk space. Thread-safe.
+ * their audit. The server keeps one upload besides those of running commands, which bounds the disk
+ * space. Thread-safe.
  */
 @Component(service = PluginApi.class)
 public final class PluginApi {
@@ -99,6 +100,7 @@ public final class PluginApi {
   private synchronized Object beginUpload(
       Invoker operator, String name, long size, AdminSettings settings) {
     requireUploads(operator, settings);
+    endUpload();
     upload = new JarUpload(context.getDataFile("upload").toPath(), name, size);
     return Map.of("upload", upload.id());
   }
@@ -115,19 +117,27 @@ public final class PluginApi {
         });
   }
 
-  /** Audits an upload, runs a command with it, and deletes it. */
+  /**
+   * Audits an upload, runs a command with it, and deletes it. The command may wait long for its
+   * rollout, so the next upload, which may be the correction, does not wait for it.
+   */
   String consume(
       Invoker operator, String id, AdminSettings settings, Function<Invoker, String> command) {
-    return withUpload(
-        operator,
-        id,
-        settings,
-        jar -> {
-          inspect(operator, jar);
-          String output = command.apply(operator.withUpload(jar.file()));
-          endUpload();
-          return output;
-        });
+    JarUpload taken =
+        withUpload(
+            operator,
+            id,
+            settings,
+            jar -> {
+              inspect(operator, jar);
+              upload = null;
+              return jar;
+            });
+    try {
+      return command.apply(operator.withUpload(taken.file()));
+    } finally {
+      taken.delete();
+    }
   }
 
   /** Uses the current upload, and deletes it after any failure. */

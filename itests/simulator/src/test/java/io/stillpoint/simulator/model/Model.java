@@ -42,6 +42,9 @@ public final class Model {
   /** The instance with the metadata store, if that is known. */
   public Optional<Instance> home = Optional.empty();
 
+  /** The highest schema of any version of the plugin that the operator has tried. */
+  public int pluginSchema = 1;
+
   /** Every table that has served, including the deleted ones. */
   public final List<LiveTable> allTables = new ArrayList<>();
 

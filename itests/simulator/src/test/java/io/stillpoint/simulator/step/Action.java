@@ -64,7 +64,7 @@ public enum Action implements StepKind {
   REPLACE_SERVER(Actor.OPERATOR, 1, Action::replaceServer),
   RESET_LOCAL_STATE(Actor.OPERATOR, 1, Action::resetLocalState),
   DISMISS_SERVER(Actor.OPERATOR, 1, on -> on.servers().dismiss()),
-  ROLL_OUT(Actor.OPERATOR, 2, on -> on.servers().rollOut()),
+  ROLL_OUT(Actor.OPERATOR, 2, on -> new PluginCommands(on, on.target).rollOutAndInterfere()),
   CREATE_TRIGGER(
       Actor.OPERATOR,
       3,

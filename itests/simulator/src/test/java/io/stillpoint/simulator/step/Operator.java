@@ -186,6 +186,9 @@ final class Operator {
     if (KNOWN_TO_ONE_SERVER.matcher(warning).find()) {
       recover(server, area -> area == Area.DECLARATIONS || area == Area.KEYS);
     }
+    if (warning.contains("with a corrected jar")) {
+      new PluginCommands(simulation, site).correct();
+    }
     if (warning.contains("Run key:create")) {
       new ServerCommands(simulation, site).createKey();
     }

@@ -2,19 +2,11 @@ package io.stillpoint.simulator.step;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.AccessKeys;
-import io.stillpoint.engine.admin.Declaration;
-import io.stillpoint.engine.admin.Declaration.Plugin;
 import io.stillpoint.engine.admin.Deployment;
-import io.stillpoint.engine.admin.DeploymentTarget;
-import io.stillpoint.engine.admin.DeploymentTarget.Terms;
 import io.stillpoint.engine.admin.Finding;
-import io.stillpoint.engine.admin.JobState;
-import io.stillpoint.engine.admin.JobSummary;
-import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Operators;
 import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.deployment.Metadata;
-import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.engine.request.Request;
@@ -22,7 +14,6 @@ import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.simulator.model.TableName;
 import io.stillpoint.simulator.model.Violation;
 import io.stillpoint.simulator.world.Instance;
-import io.stillpoint.simulator.world.PluginHost;
 import io.stillpoint.simulator.world.Server;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +24,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** The operator's commands that concern servers, plugins and access keys. */
 record ServerCommands(Simulation simulation, Site site) {
@@ -79,13 +69,6 @@ record ServerCommands(Simulation simulation, Site site) {
     requireRolloutsEnd();
     rollOut();
     requireRolloutsEnd();
-    Violation.require(
-        site.call(Metadata.class, rows -> rows.get(MetadataCollection.RECEIPTS, id))
-            .require()
-            .isEmpty(),
-        Violation.Rule.EFFECT,
-        "The receipt of the replaced %s remains",
-        id);
   }
 
   private void requireRolloutsEnd() {
@@ -175,49 +158,8 @@ record ServerCommands(Simulation simulation, Site site) {
     site.model.home = Optional.of(home);
   }
 
-  /** Updates the plugin, at times to a version that one server rejects. */
-  void rollOut() {
-    String number = "1." + simulation.nextValue();
-    String version = simulation.oneIn(3) ? PluginHost.failingOn(site.anyServer(), number) : number;
-    Plugin plugin =
-        new Plugin(
-            PluginHost.BUNDLE, Plugin.Origin.JAR, version, Bytes.utf8(version).sha256().hex());
-    Server first = site.anyServer();
-    first.plugins().jars().put(Bytes.utf8(version));
-    Terms terms = new Terms(DeploymentTarget.Occasion.CHANGE, false);
-    simulation.command(
-        "backend:update " + version + " on " + first,
-        () ->
-            site.call(
-                first,
-                Deployment.class,
-                deployment -> deployment.rollOut(deployment.readForChange(), plugin, terms)));
-  }
-
-  /** Checks that all servers run one version, and not one whose rollout is reported as failed. */
-  void auditPlugin() {
-    Set<Declaration> running =
-        site.deployment.servers().stream()
-            .map(server -> server.plugins().installed())
-            .collect(Collectors.toSet());
-    Declaration declared =
-        site.call(Deployment.class, Deployment::lastKnown)
-            .require()
-            .current()
-            .getOrDefault(Plugin.keyOf(PluginHost.BUNDLE), Plugin.absent(PluginHost.BUNDLE));
-    Violation.require(
-        running.equals(Set.of(declared)),
-        Violation.Rule.EFFECT,
-        "%s is declared, but the servers run %s",
-        declared,
-        running);
-    for (JobSummary job : site.call(Jobs.class, Jobs::list).require()) {
-      Violation.require(
-          !job.title().endsWith(declared.title()) || job.stage() == JobState.Stage.COMPLETED,
-          Violation.Rule.EFFECT,
-          "The servers run the version of %s",
-          job);
-    }
+  private void rollOut() {
+    new PluginCommands(simulation, site).rollOut();
   }
 
   void createKey() {

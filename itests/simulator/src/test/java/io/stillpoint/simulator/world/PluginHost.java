@@ -5,10 +5,14 @@ import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Declaration.Plugin;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.PluginStanding;
+import io.stillpoint.simulator.kernel.Kernel;
+import io.stillpoint.simulator.world.PluginVersion.Defect;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Stands for a server's plugins bundle, with one plugin. What it has installed survives a restart.
@@ -21,14 +25,24 @@ public final class PluginHost implements DeploymentTarget {
   private final String server;
   private final MemoryJars jars = new MemoryJars();
   private Declaration installed = Plugin.absent(BUNDLE);
+  private final List<PluginVersion> started = new ArrayList<>();
+  private Optional<Probation> probation = Optional.empty();
+  private boolean toldToDowngrade;
+
+  private record Probation(Duration start, boolean reversible) {}
 
   PluginHost(String server) {
     this.server = server;
   }
 
-  /** Returns the version of a plugin that fails its probe on one server. */
-  public static String failingOn(Server server, String version) {
-    return version + "-not-on-" + server;
+  /** Returns every version whose code has run on this server. */
+  public List<PluginVersion> started() {
+    return started.stream().distinct().toList();
+  }
+
+  /** Returns whether this server was ever told to return to a lower schema. */
+  public boolean wasToldToDowngrade() {
+    return toldToDowngrade;
   }
 
   public Declaration installed() {
@@ -53,12 +67,29 @@ public final class PluginHost implements DeploymentTarget {
       throw new AdminException("Its jar is missing.");
     }
     Wait.pause(UPDATE_TIME);
-    if (terms.occasion() == Occasion.CHANGE
-        && ((Plugin) declaration).version().endsWith("-not-on-" + server)) {
+    PluginVersion version = PluginVersion.of(resolve(declaration));
+    int raise = version.schema() - PluginVersion.of(installed).schema();
+    if (raise < 0 || (raise > 0 && !terms.schemaUpgrade())) {
+      toldToDowngrade |= raise < 0;
+      throw new AdminException("It has another schema.");
+    }
+    boolean isChange = terms.occasion() == Occasion.CHANGE;
+    if (isChange && version.defect() == Defect.REFUSED_BY_ONE && version.server().equals(server)) {
+      throw new AdminException("It is not trusted.");
+    }
+    started.add(version);
+    boolean works = version.defect() != Defect.FAILS_TO_START;
+    if (works || raise > 0) {
+      installed = resolve(declaration);
+      probation =
+          isChange
+              ? Optional.of(new Probation(Kernel.current().elapsed(), raise == 0))
+              : Optional.empty();
+    }
+    Wait.pause(UPDATE_TIME);
+    if (!works) {
       throw new AdminException("It failed its probe.");
     }
-    installed = resolve(declaration);
-    Wait.pause(UPDATE_TIME);
   }
 
   @Override
@@ -78,7 +109,13 @@ public final class PluginHost implements DeploymentTarget {
 
   @Override
   public PluginStanding standing(Declaration applied) {
-    return new PluginStanding.Settled();
+    if (!hasApplied(applied) || probation.isEmpty()) {
+      return new PluginStanding.Settled();
+    }
+    Duration served = Kernel.current().elapsed().minus(probation.get().start());
+    return PluginVersion.of(installed).hasFailedAfter(served)
+        ? new PluginStanding.Failed("Its calls fail.", probation.get().reversible())
+        : new PluginStanding.OnProbation(served, "No call has failed.");
   }
 
   @Override

@@ -62,6 +62,7 @@ public final class Server {
     this.name = name;
     this.deployment = deployment;
     settings = new HashMap<>(deployment.settings());
+    settings.put("rollout.canaryMillis", Long.toString(PluginVersion.CANARY_TIME.toMillis()));
     databases = new EnumMap<>(deployment.databases());
     install(kernel.files().getPath("/" + name));
   }

@@ -101,6 +101,7 @@ class GenericHomeIT {
       Files.delete(first.resolve("etc/io.stillpoint.sqlite-local.cfg"));
       Files.write(first.resolve("etc/stillpoint.cfg"), files.get("stillpoint.cfg"));
       a.start();
+      a.command("setting:set", "rollout.canaryMillis=0");
       a.command(
           "backend:install", BundleJar.acme(first.resolve("acme.jar"), "1.0.0", 1, "").toString());
       files.put(

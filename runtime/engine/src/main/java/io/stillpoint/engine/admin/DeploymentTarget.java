@@ -16,7 +16,9 @@ public interface DeploymentTarget {
     CHANGE,
     /** A return to a plugin's previous version. */
     ROLLBACK,
-    /** A rollback because a server has quarantined the new version. It is never reverted. */
+    /**
+     * A declared version has failed its probation. Such a rollout begins by reverting or halting.
+     */
     WITHDRAWAL,
     /** The deployment has decided already, so a database that is down is no reason to refuse. */
     CATCH_UP

@@ -29,4 +29,7 @@ public sealed interface PluginStanding {
    *     this server returns to the previous version by itself.
    */
   record Failed(String reason, boolean reversible) implements PluginStanding {}
+
+  /** The running bundle cannot be stopped, so the version applies at the next start. */
+  record AwaitingRestart(String reason) implements PluginStanding {}
 }

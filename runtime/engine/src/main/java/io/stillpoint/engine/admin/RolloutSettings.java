@@ -45,7 +45,7 @@ public record RolloutSettings(
           .defaultsTo(60_000)
           .describedAs(
               "For how long a server may be out of touch with the metadata store while it applies"
-                  + " a change.");
+                  + " a change. A value below 15 seconds counts as 15 seconds.");
 
   private static final Setting<Duration> PROBATION =
       SCHEMA

@@ -57,9 +57,6 @@ public record MetadataCollection(Kind kind, String name, Behavior behavior, Stri
           Kind.ROWS,
           GenericStore.MOVE_COLLECTION,
           "Each server compares the ID and the move marker with its own state.");
-  public static final MetadataCollection RECEIPTS =
-      progress(
-          Kind.ROWS, "receipt", "A receipt counts only for the turn that the signed record names.");
   public static final MetadataCollection TRIGGER_GAPS =
       progress(
           Kind.ROWS,

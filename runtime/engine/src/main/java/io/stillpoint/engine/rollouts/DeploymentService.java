@@ -10,11 +10,13 @@ import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.DetachedTask;
 import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import io.stillpoint.engine.deployment.signed.OutsideEvidence;
 import io.stillpoint.engine.deployment.signed.Revision;
+import io.stillpoint.engine.deployment.signed.Rollout;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobRunner;
 import io.stillpoint.engine.time.Scheduler;
@@ -23,9 +25,11 @@ import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +37,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.apache.felix.hc.api.ResultLog;
@@ -64,12 +69,16 @@ public final class DeploymentService implements Deployment, HealthCheck {
    */
   private static final Duration ROLLOUT_WAIT = Duration.ofSeconds(40);
 
+  /** Lets a rollout that is about to end do so, before a command supersedes it. */
+  private static final Duration SUPERSEDE_WAIT = Duration.ofSeconds(5);
+
   private final BackendDirectory backends;
   private final Metadata metadata;
   private final DeploymentStore store;
   private final OutsideEvidence evidence;
   private final JarRepository jars;
   private final Reconciler reconciler;
+  private final Participant participant;
   private final RolloutJobs jobs;
   private final JobRunner runner;
 
@@ -87,8 +96,8 @@ public final class DeploymentService implements Deployment, HealthCheck {
   /** Whether this server has run all that is declared at some time since it started. */
   private volatile boolean caughtUp;
 
-  /** The last rollout whose job is known to exist. */
-  private volatile String queued = "";
+  /** The open rollouts whose jobs are known to exist. */
+  private final Set<String> queued = ConcurrentHashMap.newKeySet();
 
   /** The count of the record's repairs at which the jars were last published. */
   private volatile long republished;
@@ -103,15 +112,18 @@ public final class DeploymentService implements Deployment, HealthCheck {
       @Reference DeploymentStore store,
       @Reference OutsideEvidence evidence,
       @Reference JarRepository jars,
+      @Reference SettingsSource settings,
       @Reference JobMonitor monitor) {
     this.backends = backends;
     this.metadata = metadata;
     this.store = store;
     this.evidence = evidence;
     this.jars = jars;
-    reconciler =
-        new Reconciler(backends.clock(), metadata, servers, store, jars, this::requireTarget);
-    jobs = new RolloutJobs(backends.clock(), metadata, servers, store, jars);
+    reconciler = new Reconciler(backends.clock(), servers, store, jars, this::requireTarget);
+    participant =
+        new Participant(
+            backends.clock(), settings, servers, store, jars, reconciler, this::requireTarget);
+    jobs = new RolloutJobs(backends.clock(), metadata, servers, store, settings);
     runner = monitor.newRunner(jobs, Scheduler.elastic(backends.clock(), "rollout", 1), JOB_LEASE);
     scheduler = new Scheduler(backends.clock(), "deployment", 2);
     backends.services().addListener(instanceListener);
@@ -159,18 +171,17 @@ public final class DeploymentService implements Deployment, HealthCheck {
     try {
       boolean current = store.isReachable() && store.refusal().isEmpty();
       boolean hasRecord = current || !store.known().equals(Revision.NONE);
-      reconciler.reconcile(starting);
+      participant.follow(starting);
       if (hasRecord && !store.hasJoined()) {
         // The declarations name the backup store, whose saved state may have later declarations.
         mayJoin = awaitEvidence();
-        reconciler.reconcile(starting);
+        participant.follow(starting);
       }
       if (current && reconciler.failures().isEmpty()) {
         caughtUp = true;
       }
       republishAfterRepair();
-      // The server that began the rollout may have died before it added the job.
-      store.known().content().active().ifPresent(rollout -> enqueue(rollout.id()));
+      enqueueOpenRollouts();
     } catch (StorageException | ServiceException | AdminException e) {
       LOG.debug("Cannot follow the deployment now: {}", e.getMessage());
     } finally {
@@ -215,16 +226,27 @@ public final class DeploymentService implements Deployment, HealthCheck {
   private void republishAfterRepair() {
     long repairs = store.repairs();
     if (repairs != republished && store.refusal().isEmpty()) {
-      queued = "";
+      queued.clear();
       reconciler.publishJars();
       republished = repairs;
     }
   }
 
+  /** The server that began a rollout may have died before it added the job. */
+  private void enqueueOpenRollouts() {
+    List<String> open =
+        store.known().content().rollouts().stream()
+            .filter(Rollout::isOpen)
+            .map(Rollout::id)
+            .toList();
+    queued.retainAll(open);
+    open.forEach(this::enqueue);
+  }
+
   private void enqueue(String rollout) {
-    if (!queued.equals(rollout)) {
+    if (!queued.contains(rollout)) {
       jobs.add(rollout);
-      queued = rollout;
+      queued.add(rollout);
       runner.wake();
     }
   }
@@ -235,7 +257,16 @@ public final class DeploymentService implements Deployment, HealthCheck {
     return new Declarations(
         known.number(),
         Map.copyOf(known.content().declared()),
-        Map.copyOf(known.content().previous()));
+        Map.copyOf(known.content().rollbackTargets()));
+  }
+
+  @Override
+  public Optional<Declaration.Plugin> settledVersion(String bundle) {
+    return store
+        .known()
+        .content()
+        .settled(Declaration.Plugin.keyOf(bundle))
+        .map(Declaration.Plugin.class::cast);
   }
 
   @Override
@@ -260,17 +291,29 @@ public final class DeploymentService implements Deployment, HealthCheck {
 
   @Override
   public Declarations readForChange() {
-    boolean idle =
-        AdminErrors.translate(
-            STATUS_COMMAND,
-            () ->
-                Wait.until(
-                    Deadline.after(ROLLOUT_WAIT),
-                    BUSY_INTERVAL,
-                    () -> store.read().content().active().isEmpty()));
-    if (!idle) {
+    return readAfter(rollout -> true);
+  }
+
+  @Override
+  public Declarations readToSupersede(String bundle) {
+    awaitEnd(rollout -> true, SUPERSEDE_WAIT);
+    return readAfter(rollout -> !rollout.change().key().equals(Declaration.Plugin.keyOf(bundle)));
+  }
+
+  private boolean awaitEnd(Predicate<Rollout> awaited, Duration timeout) {
+    return AdminErrors.translate(
+        STATUS_COMMAND,
+        () ->
+            Wait.until(
+                Deadline.after(timeout),
+                BUSY_INTERVAL,
+                () -> store.read().content().active().filter(awaited).isEmpty()));
+  }
+
+  private Declarations readAfter(Predicate<Rollout> awaited) {
+    if (!awaitEnd(awaited, ROLLOUT_WAIT)) {
       throw new AdminException(
-          "Another rollout is in progress; see job:list. Nothing was changed.");
+          "Another rollout is in progress; see job:list, and job:cancel to stop it. Nothing was changed.");
     }
     return AdminErrors.translate(
         STATUS_COMMAND,
@@ -286,12 +329,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
         "stillpoint-first-turn",
         () -> {
           try {
-            Receipt own = reconciler.begin(basis.current(), change, terms);
-            enqueue(own.rollout());
-            if (own.outcome() == Receipt.Outcome.FAILED) {
-              throw new AdminException(own.describeFailure());
-            }
-            return own.rollout();
+            return participant.begin(basis.current(), change, terms, this::enqueue);
           } catch (StorageException | ServiceException e) {
             throw new AdminException(
                 Throwables.message(e) + " If the rollout has begun, it continues; see job:list.");
@@ -335,6 +373,14 @@ public final class DeploymentService implements Deployment, HealthCheck {
       Declaration wanted = failure.declaration();
       log.add(
           new ResultLog.Entry(behind, "Cannot apply " + wanted.title() + ": " + failure.reason()));
+    }
+    for (Rollout rollout : store.known().content().rollouts()) {
+      if (rollout.isHalted()) {
+        log.add(
+            new ResultLog.Entry(
+                Result.Status.WARN,
+                RolloutJobs.describeHalt(rollout) + " " + rollout.problem().orElse("")));
+      }
     }
     DeploymentTarget server = target;
     if (server != null) {

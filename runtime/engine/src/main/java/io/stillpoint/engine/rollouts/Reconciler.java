@@ -2,12 +2,9 @@ package io.stillpoint.engine.rollouts;
 
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Declaration;
-import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.DeploymentTarget.Occasion;
 import io.stillpoint.engine.admin.DeploymentTarget.Terms;
-import io.stillpoint.engine.admin.PluginStanding;
-import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.signed.DeploymentRecord;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
@@ -24,18 +21,15 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this server run what its copy of the record declares for it, and takes its turns in
- * rollouts.
+ * Makes this server run what its copy of the record declares for it. The {@link Participant}
+ * decides when a rollout changes that.
  *
  * <p>It applies each declaration once. If an operator then changes the server's own files, that is
  * reported as a conflict and not undone. Methods block, and fail as {@link DeploymentStore} does.
@@ -59,7 +53,6 @@ final class Reconciler {
   /** A declaration with which this server could not catch up. */
   record Failure(Declaration declaration, String reason, int retries, Countdown nextAttempt) {}
 
-  private final Metadata metadata;
   private final DeploymentStore store;
   private final JarRepository jars;
   private final Supplier<DeploymentTarget> target;
@@ -67,18 +60,13 @@ final class Reconciler {
   private final String self;
   private final Map<String, Failure> failures = new ConcurrentSkipListMap<>();
 
-  /** The result of this server's last turn since it started. Guarded by this. */
-  private @Nullable Receipt lastTurn;
-
   Reconciler(
       EngineClock clock,
-      Metadata metadata,
       ServerRegistry servers,
       DeploymentStore store,
       JarRepository jars,
       Supplier<DeploymentTarget> target) {
     this.clock = clock;
-    this.metadata = metadata;
     this.store = store;
     this.jars = jars;
     this.target = target;
@@ -96,46 +84,14 @@ final class Reconciler {
   }
 
   /**
-   * Starts a rollout with this server's turn, and returns the receipt. See {@link
-   * Deployment#rollOut}.
-   */
-  synchronized Receipt begin(Map<String, Declaration> basis, Declaration change, Terms terms) {
-    Declaration replaced =
-        Objects.requireNonNullElseGet(basis.get(change.key()), () -> target.get().capture(change));
-    String id = "rollout-" + UUID.randomUUID().toString().substring(0, 8);
-    Rollout rollout =
-        new Rollout(
-            id,
-            change,
-            replaced,
-            terms,
-            clock.instant(),
-            Rollout.State.APPLYING,
-            List.of(self),
-            Optional.empty());
-    DeploymentRecord started =
-        store.update(
-            record -> {
-              if (record.active().isPresent() || !record.declared().equals(basis)) {
-                throw new AdminException(
-                    "Another change has begun meanwhile; see job:list. Nothing was changed.");
-              }
-              return record.with(rollout);
-            });
-    return takeTurn(started, rollout);
-  }
-
-  /**
    * Applies whatever is due.
    *
    * @param starting whether the server is not ready yet, so that it has no tables in memory to lose
    */
   synchronized void reconcile(boolean starting) {
     DeploymentRecord record = store.known().content();
-    Optional<Rollout> turn =
-        record.active().filter(rollout -> rollout.currentServer().equals(self));
     Map<String, Declaration> wanted = wanted(record);
-    turn.ifPresent(rollout -> wanted.remove(rollout.change().key()));
+    wanted.keySet().removeIf(key -> record.open(key).stream().anyMatch(this::holds));
     failures.values().removeIf(failure -> !wanted.containsValue(failure.declaration()));
     for (Declaration declaration :
         wanted.values().stream()
@@ -145,13 +101,26 @@ final class Reconciler {
         catchUp(declaration, starting);
       }
     }
-    turn.ifPresent(rollout -> takeTurn(record, rollout));
-    for (Declaration applied : record.declaredFor(self).values()) {
-      if (target.get().standing(applied) instanceof PluginStanding.Failed failed
-          && failed.reversible()) {
-        rollBackEverywhere(applied, failed.reason());
-      }
-    }
+  }
+
+  /**
+   * Returns whether an open rollout keeps this server from catching up. A plugin then changes only
+   * in a turn, so a halted version is neither installed again nor rolled back. Instances and
+   * settings are lost in a restart, and must be applied again.
+   */
+  private boolean holds(Rollout rollout) {
+    return rollout.change().isConfiguration()
+        ? rollout.isTurnOf(self)
+        : rollout.servers().contains(self);
+  }
+
+  /** Returns what this server reverts to in its turn; empty if it must keep what it runs. */
+  Optional<Declaration> earlierThan(Rollout reverting) {
+    DeploymentRecord record = store.known().content();
+    String key = reverting.change().key();
+    return record.open(key).stream().filter(Rollout::isHalted).anyMatch(this::holds)
+        ? Optional.empty()
+        : Optional.ofNullable(wanted(record).get(key));
   }
 
   private Map<String, Declaration> wanted(DeploymentRecord record) {
@@ -189,46 +158,7 @@ final class Reconciler {
     }
   }
 
-  private Receipt takeTurn(DeploymentRecord record, Rollout rollout) {
-    Receipt receipt = lastTurn;
-    if (receipt == null || !receipt.isFor(rollout)) {
-      boolean interrupted =
-          receipt == null
-              && Receipt.find(metadata, rollout)
-                  .filter(stored -> stored.outcome() != Receipt.Outcome.SUCCEEDED)
-                  .isPresent();
-      // The change itself may have crashed the server, and would then crash the others.
-      receipt =
-          interrupted && rollout.isRevertible()
-              ? Receipt.failed(rollout, "It restarted during its turn.")
-              : attempt(record, rollout);
-      lastTurn = receipt;
-    }
-    receipt.store(metadata, self);
-    return receipt;
-  }
-
-  private Receipt attempt(DeploymentRecord record, Rollout rollout) {
-    try {
-      if (rollout.state() == Rollout.State.APPLYING) {
-        if (rollout.servers().size() == 1) {
-          JarRepository.digests(List.of(rollout.change(), rollout.replaced()))
-              .forEach(jars::publish);
-        }
-        Receipt.of(rollout, Receipt.Outcome.STARTED).store(metadata, self);
-        apply(rollout.change(), rollout.terms());
-      } else {
-        Terms terms = new Terms(Occasion.CATCH_UP, rollout.terms().discard());
-        Optional.ofNullable(wanted(record).get(rollout.change().key()))
-            .ifPresent(earlier -> apply(earlier, terms));
-      }
-      return Receipt.of(rollout, Receipt.Outcome.SUCCEEDED);
-    } catch (RuntimeException e) {
-      return Receipt.failed(rollout, Throwables.message(e));
-    }
-  }
-
-  private void apply(Declaration declaration, Terms terms) {
+  synchronized void apply(Declaration declaration, Terms terms) {
     try {
       JarRepository.digestOf(declaration).ifPresent(jars::fetch);
       target.get().apply(declaration, terms);
@@ -237,22 +167,6 @@ final class Reconciler {
       throw e;
     }
     audit(declaration, AuditEvent.Result.DONE, JarRepository.digestOf(declaration).orElse(""));
-  }
-
-  /** Takes a plugin off the other servers after this one has rolled it back. */
-  private void rollBackEverywhere(Declaration plugin, String reason) {
-    DeploymentRecord record =
-        store.update(
-            current ->
-                current.reverting(
-                    rollout -> rollout.change().equals(plugin), "Server " + self + ": " + reason));
-    Declaration previous = record.previous().get(plugin.key());
-    if (record.active().isEmpty()
-        && record.declared().containsValue(plugin)
-        && previous != null
-        && !previous.isAbsent()) {
-      begin(record.declared(), previous, new Terms(Occasion.WITHDRAWAL, false));
-    }
   }
 
   /** Stores the local copies of the jars again. */

@@ -1,18 +1,13 @@
 package io.stillpoint.engine.rollouts;
 
-import static io.stillpoint.engine.codec.FieldType.TEXT;
-import static io.stillpoint.engine.codec.FieldType.enumOf;
-import static io.stillpoint.engine.codec.FieldType.listOf;
-
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.admin.DeploymentTarget;
-import io.stillpoint.engine.admin.Problem;
-import io.stillpoint.engine.codec.RecordCodec;
-import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.admin.RolloutSettings;
+import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.ServerRegistry.Peer;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
+import io.stillpoint.engine.deployment.signed.Receipt;
 import io.stillpoint.engine.deployment.signed.Rollout;
 import io.stillpoint.engine.job.JobDeclinedException;
 import io.stillpoint.engine.job.JobHandler;
@@ -22,49 +17,40 @@ import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Passes a rollout from server to server, as their {@link Receipt}s arrive. */
+/**
+ * Watches a rollout while the servers take their turns. It ends a turn that gets no answer, and
+ * completes the rollout when no running server is left.
+ */
 final class RolloutHandler implements JobHandler {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-
-  /** Ends the turn of a server that runs but does not act, as one without the master key does. */
-  private static final Duration MAX_TURN = Duration.ofMinutes(3);
-
-  /**
-   * A server cannot report while its turn restarts its home instance, so it may be silent longer.
-   */
-  private static final Duration MAX_SILENCE_IN_TURN = Duration.ofMinutes(1);
+  private static final Duration SLOW_POLL_INTERVAL = Duration.ofSeconds(2);
 
   private final EngineClock clock;
-  private final Metadata metadata;
+  private final SettingsSource settings;
   private final ServerRegistry servers;
   private final DeploymentStore store;
-  private final JarRepository jars;
   private final String id;
 
-  /** The rollout as the last step saw it, and when its current server runs out of time. */
-  private record Turn(Rollout rollout, Countdown limit) {}
+  /** The rollout as the last step saw it, and by when it should have changed. */
+  private record Watch(Rollout rollout, Countdown limit) {}
 
-  private @Nullable Turn turn;
+  private @Nullable Watch watch;
   private Work work = new Work(0, 0);
 
   RolloutHandler(
       EngineClock clock,
-      Metadata metadata,
+      SettingsSource settings,
       ServerRegistry servers,
       DeploymentStore store,
-      JarRepository jars,
       String id) {
     this.clock = clock;
-    this.metadata = metadata;
+    this.settings = settings;
     this.servers = servers;
     this.store = store;
-    this.jars = jars;
     this.id = id;
   }
 
@@ -74,128 +60,89 @@ final class RolloutHandler implements JobHandler {
   }
 
   @Override
-  public Problem problem() {
-    return turn == null
-        ? Problem.NONE
-        : Problem.forOperator(
-            Problem.Code.WAITING,
-            "It is the turn of server " + turn.rollout().currentServer() + ".");
-  }
-
-  @Override
   public Step step() {
     try {
-      Rollout rollout = store.read().content().rollout(id).filter(Rollout::isActive).orElse(null);
-      if (rollout == null) {
+      Rollout rollout = store.read().content().rollout(id).orElse(null);
+      if (rollout == null || rollout.state().stage().isFinished()) {
         return new Step.Done(Bytes.EMPTY);
+      } else if (rollout.isHalted()) {
+        return new Step.Queued(SLOW_POLL_INTERVAL);
       }
-      if (turn == null || !turn.rollout().equals(rollout)) {
-        turn = new Turn(rollout, clock.after(MAX_TURN));
-      }
-      Rollout next = next(turn);
-      if (!next.isActive()) {
-        // No other rollout can be publishing a jar yet.
-        jars.retainInStore(() -> store.read().content().needed());
-        deleteReceiptsOfFormerServers(rollout);
-      }
+      Rollout next = examine(rollout);
       if (!next.equals(rollout)) {
         store.update(
-            record -> record.active().equals(Optional.of(rollout)) ? record.with(next) : record);
+            record -> record.with(id, current -> current.equals(rollout) ? next : current));
       }
-      return new Step.Blocked(
-          Position.CODEC.encode(new Position(next.state(), next.servers())), POLL_INTERVAL);
+      Receipt receipt = next.receipt();
+      // The checkpoint only shows the runner that the job advances. A canary on time is no stall.
+      return receipt.status() == Receipt.Status.CANARY && receipt.obstacle().isEmpty()
+          ? new Step.Queued(SLOW_POLL_INTERVAL)
+          : new Step.Blocked(Bytes.utf8(next.state() + " " + next.servers()), POLL_INTERVAL);
     } catch (AdminException e) {
       throw new JobDeclinedException(Throwables.message(e));
     }
   }
 
-  /** Returns the rollout after the current turn, or unchanged while that lasts. */
-  private Rollout next(Turn current) {
-    Rollout rollout = current.rollout();
-    SortedSet<String> running = new TreeSet<>(Set.of(servers.id()));
+  private Rollout examine(Rollout rollout) {
+    RolloutSettings limits = settings.current().rollouts();
     // By their reports: a server that restarts its home instance has no connection to the store.
     List<Peer> others = servers.others(TableData.defaultDeadline());
-    others.stream().filter(Peer::live).forEach(server -> running.add(server.report().id()));
     List<String> remaining =
-        running.stream().filter(server -> !rollout.servers().contains(server)).toList();
+        selfAnd(others, Peer::live).filter(server -> !rollout.servers().contains(server)).toList();
+    boolean silent =
+        selfAnd(others, peer -> peer.live() || peer.silence().compareTo(limits.silence()) < 0)
+            .noneMatch(rollout.currentServer()::equals);
+    // The time for a restart counts from when the server has gone.
+    boolean beforeRestart =
+        rollout.receipt().status() == Receipt.Status.AWAITING_RESTART && !silent;
+    if (watch == null || !watch.rollout().equals(rollout) || beforeRestart) {
+      watch = new Watch(rollout, clock.after(limits.turn()));
+    }
     work = new Work(rollout.servers().size() - 1, rollout.servers().size() + remaining.size());
+    return new Observation(remaining, silent, watch.limit().hasPassed()).applyTo(rollout);
+  }
 
-    Receipt receipt = Receipt.find(metadata, rollout).orElse(null);
-    if (receipt != null && receipt.outcome() == Receipt.Outcome.SUCCEEDED) {
-      return passOn(rollout, remaining);
+  private Stream<String> selfAnd(List<Peer> others, Predicate<Peer> test) {
+    return Stream.concat(
+        Stream.of(servers.id()), others.stream().filter(test).map(peer -> peer.report().id()));
+  }
+
+  /**
+   * What the job sees of the servers.
+   *
+   * @param remaining the live servers that have not had a turn
+   * @param silent whether the server that has the turn has left, or has stopped reporting
+   * @param late whether the time for a turn has passed
+   */
+  record Observation(List<String> remaining, boolean silent, boolean late) {
+    /** Returns what becomes of an active rollout. */
+    Rollout applyTo(Rollout rollout) {
+      String server = rollout.currentServer();
+      Rollout unlessSilent =
+          silent
+              ? rollout.fail(server, "It has stopped, or cannot reach the metadata store.")
+              : rollout;
+      return switch (rollout.receipt().status()) {
+        case PENDING ->
+            late
+                ? rollout.fail(
+                    server, "It did not finish within rollout.turnMillis; see health:check.")
+                : unlessSilent;
+        // An outage of its database holds a canary up, and says nothing against the version.
+        case CANARY -> unlessSilent;
+        case AWAITING_RESTART ->
+            late ? rollout.fail(server, "It has not returned from its restart.") : rollout;
+        case POSITIVE -> {
+          if (remaining.isEmpty()) {
+            yield rollout.complete();
+          }
+          yield late
+              ? rollout.fail(
+                  remaining.get(0),
+                  "It did not take its turn within rollout.turnMillis; see health:check.")
+              : rollout;
+        }
+      };
     }
-    // An automatic rollback returns to a version that has worked, and whose jar is published.
-    boolean untried =
-        rollout.servers().size() == 1
-            && rollout.terms().occasion() != DeploymentTarget.Occasion.WITHDRAWAL;
-    if (receipt != null && receipt.outcome() == Receipt.Outcome.FAILED) {
-      // What has not worked anywhere is not taken further, even if it only rolls forward.
-      return untried
-          ? fail(rollout, receipt.describeFailure())
-          : failOrPassOn(rollout, remaining, receipt.describeFailure());
-    }
-    boolean stopped =
-        !running.contains(rollout.currentServer())
-            && (receipt == null || !mayBeAtWork(rollout.currentServer(), others));
-    if (!stopped && !current.limit().hasPassed()) {
-      return rollout;
-    }
-    String reason =
-        stopped
-            ? "It has stopped."
-            : "It did not finish in " + MAX_TURN.toMinutes() + " minutes; see health:check.";
-    if (receipt == null && untried) {
-      // It may not have published the jar.
-      return fail(rollout, reason);
-    }
-    // A server that had stopped before its turn catches up when it returns.
-    return receipt == null && stopped
-        ? passOn(rollout, remaining)
-        : failOrPassOn(rollout, remaining, reason);
-  }
-
-  private static boolean mayBeAtWork(String server, List<Peer> others) {
-    return others.stream()
-        .filter(peer -> peer.report().id().equals(server))
-        .anyMatch(peer -> peer.silence().compareTo(MAX_SILENCE_IN_TURN) < 0);
-  }
-
-  /** Keeps the receipt of the last turn, which this step needs if it is repeated. */
-  private void deleteReceiptsOfFormerServers(Rollout rollout) {
-    Set<String> kept = new TreeSet<>(List.of(servers.id(), rollout.currentServer()));
-    servers.others(TableData.defaultDeadline()).forEach(peer -> kept.add(peer.report().id()));
-    Receipt.retain(metadata, kept);
-  }
-
-  private static Rollout failOrPassOn(Rollout rollout, List<String> remaining, String reason) {
-    return rollout.isForwardOnly()
-        ? passOn(
-            rollout.withProblem("Server " + rollout.currentServer() + ": " + reason), remaining)
-        : fail(rollout, reason);
-  }
-
-  private static Rollout passOn(Rollout rollout, List<String> remaining) {
-    if (rollout.state() == Rollout.State.REVERTING) {
-      return rollout.passBack(Optional.empty());
-    }
-    return remaining.isEmpty() ? rollout.complete() : rollout.passTo(remaining.get(0));
-  }
-
-  private static Rollout fail(Rollout rollout, String reason) {
-    String server = "Server " + rollout.currentServer();
-    return rollout.state() == Rollout.State.APPLYING
-        ? rollout.revert(server + ": " + reason + " The servers were told to revert.")
-        : rollout.passBack(Optional.of(server + " has not reverted: " + reason));
-  }
-
-  /** Shows the runner that the job advances. The job resumes from the deployment record. */
-  private record Position(Rollout.State state, List<String> servers) {
-    static final RecordCodec<Position> CODEC =
-        RecordCodec.json(
-            "rollout position",
-            fields ->
-                new Position(
-                    fields.required("state", enumOf(Rollout.State.class), Position::state),
-                    fields.required("servers", listOf(TEXT), Position::servers)));
   }
 }

@@ -7,6 +7,7 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.ServerRegistry;
@@ -20,6 +21,7 @@ import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The kind of the jobs that drive {@link Rollout}s. Their state is in the signed record, not in the
@@ -30,7 +32,7 @@ record RolloutJobs(
     Metadata metadata,
     ServerRegistry servers,
     DeploymentStore store,
-    JarRepository jars)
+    SettingsSource settings)
     implements JobKind {
   private static final String KIND = MetadataCollection.ROLLOUT_JOBS.name();
 
@@ -47,7 +49,7 @@ record RolloutJobs(
 
   @Override
   public JobHandler resume(Job job, JobHandler.Attempt attempt) {
-    return new RolloutHandler(clock, metadata, servers, store, jars, job.id());
+    return new RolloutHandler(clock, settings, servers, store, job.id());
   }
 
   @Override
@@ -61,7 +63,7 @@ record RolloutJobs(
         .known()
         .content()
         .rollout(job.id())
-        .map(RolloutJobs::describe)
+        .map(this::describe)
         .orElseThrow(
             () -> new AdminException("The deployment record no longer has " + job.id() + "."));
   }
@@ -69,41 +71,66 @@ record RolloutJobs(
   @Override
   public List<JobDescription> history(Instant since) {
     return store.known().content().rollouts().stream()
-        .filter(rollout -> !rollout.isActive() && rollout.started().isAfter(since))
-        .map(RolloutJobs::describe)
+        .filter(rollout -> rollout.state().stage().isFinished() && rollout.started().isAfter(since))
+        .map(this::describe)
         .toList();
   }
 
-  private static JobDescription describe(Rollout rollout) {
-    boolean incomplete =
-        rollout.state() == Rollout.State.COMPLETED && rollout.problem().isPresent();
-    String outlook =
-        incomplete ? " The change only rolls forward, so such servers keep trying." : "";
+  private JobDescription describe(Rollout rollout) {
+    Problem.Code code = rollout.problem().isPresent() ? Problem.Code.FAILURE : Problem.Code.WAITING;
     JobDescription description =
-        new JobDescription(
-                KIND,
-                "Rollout of " + rollout.change().title(),
-                incomplete ? Rollout.State.FAILED : rollout.state())
+        new JobDescription(KIND, "Rollout of " + rollout.change().title(), rollout.state())
             .id(rollout.id())
             .startedAt(rollout.started())
-            .problem(
-                Problem.forOperator(
-                    Problem.Code.FAILURE, rollout.problem().map(text -> text + outlook)))
-            .actions(rollout.isRevertible() ? List.of(JobAction.CANCEL) : List.of());
+            .problem(Problem.forOperator(code, Problem.join(rollout.problem(), outlook(rollout))))
+            .actions(List.of(JobAction.CANCEL));
     return rollout.isActive()
         ? description
         : description.progress(new Progress(rollout.servers().size(), 0, Duration.ZERO), 0);
   }
 
+  private Optional<String> outlook(Rollout rollout) {
+    return switch (rollout.state()) {
+      case APPLYING, REVERTING ->
+          Problem.join(Optional.of(describeWait(rollout)), rollout.receipt().obstacle());
+      case HALTED, ABANDONED -> Optional.of(describeHalt(rollout));
+      case FAILED -> Optional.of("The servers were told to revert.");
+      case SUPERSEDED, COMPLETED -> Optional.empty();
+    };
+  }
+
+  private String describeWait(Rollout rollout) {
+    String server = rollout.currentServer();
+    return switch (rollout.receipt().status()) {
+      case PENDING -> "It is the turn of server " + server + ".";
+      case CANARY ->
+          "Server %s is the canary, and must serve for %d s before the next one changes."
+              .formatted(server, settings.current().rollouts().canary().toSeconds());
+      case AWAITING_RESTART -> "Server " + server + " needs a restart.";
+      case POSITIVE -> "Server " + server + " has finished its turn.";
+    };
+  }
+
+  /** Tells an operator where a halted rollout has left the servers, and what to do. */
+  static String describeHalt(Rollout rollout) {
+    String remedy =
+        rollout.terms().schemaUpgrade()
+            ? "It may have raised the schema, so it is not rolled back. Run backend:update --upgrade-schema with a corrected jar. On a server that cannot reach the metadata store, also run that with --local."
+            : "Once the cause is removed, repeat the command, or run backend:update with another jar.";
+    return "The rollout of %s is halted, and has reached server %s. %s"
+        .formatted(rollout.change().title(), String.join(", ", rollout.servers()), remedy);
+  }
+
+  /**
+   * Changes the record itself, so it needs neither the job's owner nor the server that has the
+   * turn.
+   */
   @Override
   public boolean cancel(Job job, JobQueue queue) {
     return store
-        .update(
-            record ->
-                record.reverting(
-                    rollout -> rollout.id().equals(job.id()), "An operator has canceled it."))
+        .update(record -> record.with(job.id(), Rollout::cancel))
         .rollout(job.id())
-        .filter(rollout -> rollout.state() == Rollout.State.REVERTING)
+        .filter(rollout -> rollout.state() != Rollout.State.COMPLETED)
         .isPresent();
   }
 }

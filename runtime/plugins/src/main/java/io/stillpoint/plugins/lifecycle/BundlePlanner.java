@@ -123,7 +123,7 @@ final class BundlePlanner {
       throws RejectedJarException {
     if (jar.schema() < old.schema()) {
       throw new RejectedJarException(
-          "%s knows only schema version %d, but the databases may have %d. A schema upgrade only rolls forward."
+          "%s knows only schema version %d, but the databases may have %d. A schema upgrade only rolls forward. If you know that no database was upgraded, restart this server with --pin and that jar."
               .formatted(jar.title(), jar.schema(), old.schema()));
     } else if (jar.schema() > old.schema() && !consent.schemaUpgrade()) {
       throw new RejectedJarException(

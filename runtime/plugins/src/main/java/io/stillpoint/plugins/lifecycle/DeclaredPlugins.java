@@ -73,15 +73,20 @@ public final class DeclaredPlugins {
         });
   }
 
-  /** Checks that this server could update to a jar, and returns its declaration. */
-  public Plugin checkUpdate(Path file, Consent consent) {
+  /** A checked update, and the terms of its rollout. */
+  public record Update(Plugin plugin, Terms terms) {}
+
+  /** Checks that this server could update to a jar. */
+  public Update checkUpdate(Path file, Consent consent) {
     return runner.call(
         "Check " + file.getFileName(),
         () -> {
           PluginJar jar = storeShareable(file);
           planner.requireDurableHome(planner.requireInstalled(jar));
-          planner.planToRun(jar, consent);
-          return declarationOf(jar);
+          boolean upgrade =
+              mayRaiseSchema(planner.planToRun(jar, consent)) && consent.schemaUpgrade();
+          return new Update(
+              declarationOf(jar), new Terms(Occasion.CHANGE, consent.discard(), upgrade));
         });
   }
 
@@ -103,9 +108,7 @@ public final class DeclaredPlugins {
         () -> {
           requireNoFile(bundle);
           String key = Plugin.keyOf(bundle);
-          if (basis.current().containsKey(key)
-              && basis.previous().get(key) instanceof Plugin plugin
-              && !plugin.isAbsent()) {
+          if (basis.previous().get(key) instanceof Plugin plugin && !plugin.isAbsent()) {
             return plugin;
           }
           throw new RejectedJarException(
@@ -158,7 +161,6 @@ public final class DeclaredPlugins {
     if (owners.effective() == PluginOwner.FILE) {
       return plugins.saveOnly(next);
     } else if (owners.effective() == PluginOwner.PIN) {
-      requireNoUpgradeBehindPin(next, terms);
       // The trust policy also applies to a jar that does not run yet.
       plugins.read(bundle, owners.declared());
       return plugins.saveOnly(next).withNote(LocalPins.describe(bundle));
@@ -171,19 +173,24 @@ public final class DeclaredPlugins {
         : plugins.apply(plan).withNote(String.join(" ", owners.notes()));
   }
 
-  /** A schema upgrade cannot be reverted, so a server must not pass one on that it has not run. */
-  private static void requireNoUpgradeBehindPin(PluginState next, Terms terms)
-      throws RejectedJarException {
-    if (terms.occasion() == Occasion.CHANGE
-        && terms.schemaUpgrade()
-        && !next.pinned().equals(Optional.of(next.declared()))) {
-      throw new RejectedJarException(
-          "A schema upgrade would lock out the pinned version. "
-              + LocalPins.describe(next.bundle()));
+  /**
+   * Keeps a needless {@code --upgrade-schema} from making a rollout irreversible. A server that is
+   * pinned, or runs the jar already, cannot tell which schema the others have.
+   */
+  private boolean mayRaiseSchema(BundlePlan plan) throws RejectedJarException {
+    if (!(plan instanceof BundlePlan.Replace replace)) {
+      return true;
     }
+    String bundle = replace.jar().symbolicName();
+    boolean pinned = store.stateOf(bundle).pinned().isPresent();
+    if (pinned && !replace.isReversible()) {
+      throw new RejectedJarException(
+          "A schema upgrade would lock out the pinned version. " + LocalPins.describe(bundle));
+    }
+    return pinned || !replace.isReversible();
   }
 
-  private static Source sourceOf(Plugin plugin) {
+  static Source sourceOf(Plugin plugin) {
     return switch (plugin.origin()) {
       case JAR -> new Source.Stored(plugin.sha256());
       case NONE -> Source.ABSENT;

@@ -1,5 +1,6 @@
 package io.stillpoint.plugins.lifecycle;
 
+import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.jar.Overrides;
@@ -10,6 +11,7 @@ import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.plugins.jar.Source;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Changes a plugin on this server alone, without the metadata store. Each change pins its result,
@@ -24,6 +26,7 @@ public final class LocalPins {
   private final Overrides overrides;
   private final JarCopies copies;
   private final BundlePlanner planner;
+  private final Deployment deployment;
 
   LocalPins(
       ChangeRunner runner,
@@ -32,7 +35,8 @@ public final class LocalPins {
       DeployedJars deployed,
       Overrides overrides,
       JarCopies copies,
-      BundlePlanner planner) {
+      BundlePlanner planner,
+      Deployment deployment) {
     this.runner = runner;
     this.plugins = plugins;
     this.store = store;
@@ -40,6 +44,7 @@ public final class LocalPins {
     this.overrides = overrides;
     this.copies = copies;
     this.planner = planner;
+    this.deployment = deployment;
   }
 
   public PluginChange install(Path file) {
@@ -92,8 +97,25 @@ public final class LocalPins {
           if (state.pinned().isEmpty()) {
             throw new RejectedJarException(bundle + " is not pinned on this server.");
           }
-          return plugins.apply(plugins.plan(deployed.owners(state.withoutPin()), consent));
+          return plugins.apply(
+              plugins.plan(deployed.owners(withSettledVersion(state).withoutPin()), consent));
         });
+  }
+
+  /**
+   * The jar behind a pin may be that of a halted rollout, from which the pin has saved the server.
+   */
+  private PluginState withSettledVersion(PluginState state) {
+    if (!(state.declared() instanceof Source.Stored)
+        || state.failedUpdate().isPresent()
+        || state.pinned().equals(Optional.of(state.declared()))) {
+      return state;
+    }
+    return deployment
+        .settledVersion(state.bundle())
+        .map(DeclaredPlugins::sourceOf)
+        .map(state::withDeclared)
+        .orElse(state);
   }
 
   /** Returns the sentences that remind an operator of a pin. */

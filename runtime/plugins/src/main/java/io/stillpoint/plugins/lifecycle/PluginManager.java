@@ -100,7 +100,7 @@ public final class PluginManager implements Plugins {
     runner = new ChangeRunner(journal, copies, jars);
 
     declared = new DeclaredPlugins(runner, plugins, store, deployed, overrides, copies, planner);
-    pins = new LocalPins(runner, plugins, store, deployed, overrides, copies, planner);
+    pins = new LocalPins(runner, plugins, store, deployed, overrides, copies, planner, deployment);
     files = new FilePlugins(runner, plugins, store, deployed, overrides, copies, framework);
     watcher = new DeployWatcher(deployed, store, files);
     rollback = new AutomaticRollback(runner, plugins, store, probation, bundles, lifecycle);

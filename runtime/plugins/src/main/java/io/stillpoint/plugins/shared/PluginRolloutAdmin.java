@@ -17,6 +17,7 @@ import io.stillpoint.plugins.lifecycle.StoredJars;
 import io.stillpoint.plugins.source.Download;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -51,7 +52,10 @@ public final class PluginRolloutAdmin implements PluginRollouts {
           () ->
               local
                   ? pinned(pins.install(jar))
-                  : rollOut(read(), declared.checkInstall(jar), new Terms(Occasion.CHANGE, false)));
+                  : rollOut(
+                      read(deployment::readForChange),
+                      declared.checkInstall(jar),
+                      new Terms(Occasion.CHANGE, false)));
     }
   }
 
@@ -59,12 +63,11 @@ public final class PluginRolloutAdmin implements PluginRollouts {
   public Started update(JarSource source, Consent consent, boolean local) {
     try (Download download = new Download(context)) {
       Path jar = download.fetch(source);
-      Terms terms = new Terms(Occasion.CHANGE, consent.discard(), consent.schemaUpgrade());
       return jars.keepDuring(
           () ->
               local
                   ? pinned(pins.update(jar, consent))
-                  : rollOut(read(), declared.checkUpdate(jar, consent), terms));
+                  : rollOut(declared.checkUpdate(jar, consent)));
     }
   }
 
@@ -74,7 +77,7 @@ public final class PluginRolloutAdmin implements PluginRollouts {
     if (local) {
       return pinned(pins.rollBack(bundle, new Consent(discard, false)));
     }
-    Declarations basis = read();
+    Declarations basis = readToSupersede(bundle);
     Plugin previous = declared.checkRollback(bundle, basis);
     return rollOut(basis, previous, new Terms(Occasion.ROLLBACK, discard));
   }
@@ -95,20 +98,28 @@ public final class PluginRolloutAdmin implements PluginRollouts {
     Terms terms = new Terms(Occasion.CHANGE, discard);
     return local
         ? pinned(pins.uninstall(bundle, consent))
-        : rollOut(read(), declared.checkUninstall(bundle, consent), terms);
+        : rollOut(readToSupersede(bundle), declared.checkUninstall(bundle, consent), terms);
   }
 
   private static Started pinned(PluginChange change) {
     return new Started(change.withNote(LocalPins.describe(change.bundle())), Optional.empty());
   }
 
-  private Declarations read() {
+  private Declarations readToSupersede(String bundle) {
+    return read(() -> deployment.readToSupersede(bundle));
+  }
+
+  private static Declarations read(Supplier<Declarations> reader) {
     try {
-      return deployment.readForChange();
+      return reader.get();
     } catch (AdminException e) {
       throw new AdminException(
           e.getMessage() + " To pin the change on this server alone, add --local.");
     }
+  }
+
+  private Started rollOut(DeclaredPlugins.Update update) {
+    return rollOut(readToSupersede(update.plugin().bundle()), update.plugin(), update.terms());
   }
 
   private Started rollOut(Declarations basis, Plugin plugin, Terms terms) {

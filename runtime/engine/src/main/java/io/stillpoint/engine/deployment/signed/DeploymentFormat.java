@@ -61,6 +61,13 @@ public final class DeploymentFormat {
               fields.required("discard", BOOLEAN, Terms::discard),
               fields.required("schemaUpgrade", BOOLEAN, Terms::schemaUpgrade));
 
+  private static final Layout<Receipt> RECEIPT =
+      fields ->
+          new Receipt(
+              fields.required("status", enumOf(Receipt.Status.class), Receipt::status),
+              fields.required("proven", BOOLEAN, Receipt::proven),
+              fields.optionalText("obstacle", Receipt::obstacle));
+
   private static final Layout<Rollout> ROLLOUT =
       fields ->
           new Rollout(
@@ -71,6 +78,7 @@ public final class DeploymentFormat {
               fields.required("started", ISO_TIME, Rollout::started),
               fields.required("state", enumOf(Rollout.State.class), Rollout::state),
               fields.required("servers", listOf(TEXT), Rollout::servers),
+              receipt(fields),
               fields.optionalText("problem", Rollout::problem));
 
   private static final Layout<Operator> OPERATOR =
@@ -136,5 +144,14 @@ public final class DeploymentFormat {
       return Kind.PLUGIN;
     }
     return declaration instanceof Instance ? Kind.INSTANCE : Kind.SETTINGS;
+  }
+
+  private static Receipt receipt(Fields<Rollout> fields) {
+    Receipt stored =
+        fields.optional(
+            "receipt",
+            objectOf(RECEIPT),
+            rollout -> rollout.receipt().equals(Receipt.NONE) ? null : rollout.receipt());
+    return stored == null ? Receipt.NONE : stored;
   }
 }

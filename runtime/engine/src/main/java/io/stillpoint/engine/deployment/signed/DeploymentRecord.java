@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * All that the servers of a deployment share. It is one record, so that one signature and one
@@ -21,7 +22,7 @@ import java.util.function.Predicate;
  * @param declared by key, the declarations whose rollouts have completed
  * @param previous by key, what each plugin has replaced. For a plugin that no rollout has declared
  *     yet, what the servers run until one does
- * @param rollouts the latest ones, oldest first. Only the last can be active
+ * @param rollouts the latest ones and all that are halted, oldest first. At most one is active
  * @param operators by the digests of their tokens
  * @param triggers by ID, their definitions as JSON, which only the triggers module decodes
  * @param withdrawn all that was ever revoked or deleted
@@ -46,6 +47,32 @@ public record DeploymentRecord(
     return rollouts.stream().filter(rollout -> rollout.id().equals(id)).findAny();
   }
 
+  /** Returns the active and halted rollouts of a key, oldest first. */
+  public List<Rollout> open(String key) {
+    return rollouts.stream()
+        .filter(rollout -> rollout.isOpen() && rollout.change().key().equals(key))
+        .toList();
+  }
+
+  /** Returns what a rollback of each plugin leads to, by key. It first undoes an open rollout. */
+  public Map<String, Declaration> rollbackTargets() {
+    Map<String, Declaration> targets = new HashMap<>(previous);
+    targets.keySet().retainAll(declared.keySet());
+    for (Rollout rollout : rollouts) {
+      if (rollout.isOpen() && !rollout.change().isConfiguration()) {
+        boolean isRollback = rollout.terms().occasion() == DeploymentTarget.Occasion.ROLLBACK;
+        targets.put(rollout.change().key(), isRollback ? rollout.change() : rollout.replaced());
+      }
+    }
+    return targets;
+  }
+
+  /** Returns the version of a plugin that no open rollout calls into question. */
+  public Optional<Declaration> settled(String key) {
+    return Optional.ofNullable(
+        (open(key).isEmpty() ? union(declared, previous) : rollbackTargets()).get(key));
+  }
+
   /** Returns what a server should run now, by key. */
   public Map<String, Declaration> declaredFor(String server) {
     Map<String, Declaration> wanted = union(declared, previous);
@@ -59,27 +86,30 @@ public record DeploymentRecord(
   public List<Declaration> needed() {
     List<Declaration> needed = new ArrayList<>(declared.values());
     needed.addAll(previous.values());
-    active().ifPresent(rollout -> needed.addAll(List.of(rollout.change(), rollout.replaced())));
+    rollouts.stream()
+        .filter(Rollout::isOpen)
+        .forEach(rollout -> needed.addAll(List.of(rollout.change(), rollout.replaced())));
     return needed;
   }
 
-  /** Adds a rollout or replaces the active one. If it is complete, its change becomes declared. */
+  /** Adds or replaces a rollout. If it is complete, its change becomes declared. */
   public DeploymentRecord with(Rollout rollout) {
     List<Rollout> latest = new ArrayList<>(rollouts);
-    latest.removeIf(Rollout::isActive);
-    latest.add(rollout);
-    if (latest.size() > MAX_ROLLOUTS) {
-      latest.remove(0);
+    if (rollout(rollout.id()).isPresent()) {
+      latest.replaceAll(each -> each.id().equals(rollout.id()) ? rollout : each);
+    } else {
+      if (latest.size() >= MAX_ROLLOUTS) {
+        latest.stream().filter(each -> !each.isOpen()).findFirst().ifPresent(latest::remove);
+      }
+      latest.add(rollout);
     }
     Map<String, Declaration> nowDeclared = new HashMap<>(declared);
     Map<String, Declaration> nowPrevious = new HashMap<>(previous);
     Declaration change = rollout.change();
     if (rollout.state() == Rollout.State.COMPLETED) {
+      latest.replaceAll(each -> each.resolve(rollout));
       nowDeclared.put(change.key(), change);
-      if (rollout.terms().occasion() == DeploymentTarget.Occasion.WITHDRAWAL) {
-        // An operator who reacts to the same fault must not bring the bad version back.
-        nowPrevious.remove(change.key());
-      } else if (change instanceof Declaration.Plugin && !change.equals(rollout.replaced())) {
+      if (change instanceof Declaration.Plugin && !change.equals(rollout.replaced())) {
         nowPrevious.put(change.key(), rollout.replaced());
       }
     } else if (rollout.replaced() instanceof Declaration.Plugin replaced
@@ -92,13 +122,36 @@ public record DeploymentRecord(
     return new DeploymentRecord(nowDeclared, nowPrevious, latest, operators, triggers, withdrawn);
   }
 
-  /** Starts to revert the active rollout if it matches, and can be reverted. */
-  public DeploymentRecord reverting(Predicate<Rollout> matches, String reason) {
-    return active()
-        .filter(Rollout::isRevertible)
-        .filter(matches)
-        .map(rollout -> with(rollout.revert(reason)))
-        .orElse(this);
+  /** Makes a transition of a rollout, if that is still open. */
+  public DeploymentRecord with(String id, UnaryOperator<Rollout> transition) {
+    return rollout(id).filter(Rollout::isOpen).map(transition).map(this::with).orElse(this);
+  }
+
+  /** Ends the active rollout at once: in the given state, or by a halt if it cannot be reverted. */
+  public DeploymentRecord interrupted(Rollout.State end, String reason) {
+    return active().map(rollout -> with(rollout.interrupt(end, reason))).orElse(this);
+  }
+
+  /**
+   * Adds the failed rollout of a version that is declared already. Unless it has halted, the
+   * replaced version is declared at once, so that no further server gets the failed one.
+   */
+  public DeploymentRecord withdrawing(Rollout failed) {
+    if (failed.isHalted()) {
+      return with(failed);
+    }
+    String key = failed.change().key();
+    // An operator who reacts to the same fault must not bring the bad version back.
+    Map<String, Declaration> nowPrevious = new HashMap<>(previous);
+    nowPrevious.remove(key);
+    return new DeploymentRecord(
+            union(Map.of(key, failed.replaced()), declared),
+            nowPrevious,
+            rollouts,
+            operators,
+            triggers,
+            withdrawn)
+        .with(failed);
   }
 
   public DeploymentRecord withOperator(String digest, Operator operator) {
@@ -134,13 +187,16 @@ public record DeploymentRecord(
   }
 
   /**
-   * Adds what only another record has, except for its rollouts and for what either has withdrawn.
+   * Adds what only another record has, except for what either has withdrawn. Of its rollouts, only
+   * the halted ones count.
    */
   public DeploymentRecord mergedWith(DeploymentRecord other) {
+    Stream<Rollout> halted =
+        other.rollouts.stream().filter(each -> each.isHalted() && rollout(each.id()).isEmpty());
     return new DeploymentRecord(
             union(declared, other.declared),
             union(previous, other.previous),
-            rollouts,
+            Stream.concat(halted, rollouts.stream()).toList(),
             union(operators, other.operators),
             union(triggers, other.triggers),
             withdrawn)

@@ -28,11 +28,11 @@ record Divergence(DeploymentRecord own, DeploymentRecord other) {
   }
 
   DeploymentRecord preferOwn() {
-    return withoutActiveRollout(own.mergedWith(other));
+    return withoutActiveRollout(own.mergedWith(withoutActiveRollout(other)));
   }
 
   DeploymentRecord preferOther() {
-    return withoutActiveRollout(other.mergedWith(own));
+    return withoutActiveRollout(other.mergedWith(withoutActiveRollout(own)));
   }
 
   /**
@@ -52,9 +52,6 @@ record Divergence(DeploymentRecord own, DeploymentRecord other) {
 
   /** A rollout was validated against only one of the versions. */
   private static DeploymentRecord withoutActiveRollout(DeploymentRecord record) {
-    return record
-        .active()
-        .map(rollout -> record.with(rollout.abandon("An operator has run recover.")))
-        .orElse(record);
+    return record.interrupted(Rollout.State.FAILED, "An operator has run recover.");
   }
 }

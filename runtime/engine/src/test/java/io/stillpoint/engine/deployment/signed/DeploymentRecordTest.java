@@ -29,6 +29,7 @@ class DeploymentRecordTest {
           day(1),
           Rollout.State.COMPLETED,
           List.of("s1"),
+          Receipt.NONE,
           Optional.empty());
 
   @Test
