@@ -315,7 +315,7 @@ class RolloutIT {
   @Order(LAST)
   void convergesAfterKillDuringSchemaUpgrade() throws Exception {
     Random random = newRandom();
-    for (int schema = 3; schema <= 3 + Workloads.KILLS / 3; schema++) {
+    for (int schema = 4; schema <= 4 + Workloads.KILLS / 3; schema++) {
       assertConvergesAfterKill(
           "--upgrade-schema " + deployment.release(schema + ".0.0", schema, ""), random);
     }
@@ -339,12 +339,16 @@ class RolloutIT {
     command.get();
     victim.awaitServing("main");
     awaitRollouts();
+    if (deployment.local(0, "job:list").contains("is halted")) {
+      assertTrue(arguments.contains("--upgrade-schema"), arguments);
+      succeeds(deployment.local(0, "backend:update " + arguments));
+    }
     await("one version", () -> deployment.versions().size() == 1);
     assertNotEquals(Set.of("none"), deployment.versions());
   }
 
   @Test
-  @Order(LAST - 1)
+  @Order(LAST - 2)
   void upgradesSchemaOnlyForwardAndLetsNewServerCatchUp() throws Exception {
     String update = "backend:update " + deployment.release("2.0.0", 2, "");
     fails(deployment.local(0, update), "--upgrade-schema");
@@ -358,6 +362,47 @@ class RolloutIT {
     }
     assertEquals(Set.of("2.0.0"), deployment.versions());
     succeeds(remote(3, "top"));
+  }
+
+  @Test
+  void keepsVersionOnCanaryUntilCanceled() throws Exception {
+    Set<String> before = deployment.versions();
+    String jar = deployment.release("1.7.0", 1, "");
+    succeeds(deployment.local(0, "setting:set rollout.canaryMillis=3600000"));
+    FutureTask<String> command =
+        new FutureTask<>(() -> deployment.local(0, "backend:update " + jar));
+    new Thread(command).start();
+    awaitOutput(1, "job:list", output -> output.contains("is the canary"));
+    String job =
+        Pattern.compile("(rollout-\\w+).*is the canary")
+            .matcher(deployment.local(1, "job:list"))
+            .results()
+            .findAny()
+            .orElseThrow()
+            .group(1);
+    succeeds(deployment.local(2, "job:cancel " + job));
+    fails(command.get(), "An operator has canceled it");
+    succeeds(deployment.local(0, "setting:set rollout.canaryMillis=0"));
+    assertEquals(1, BundleJar.startedBy(folder.resolve(jar).normalize()).size());
+    assertEquals(before, deployment.versions());
+  }
+
+  @Test
+  @Order(LAST - 1)
+  void haltsBrokenSchemaUpgradeUntilItIsSuperseded() throws Exception {
+    String update = "backend:update --upgrade-schema ";
+    String broken = deployment.release("3.0.0", 3, DefectiveComponent.THROWS);
+    String fixed = deployment.release("3.0.1", 3, "");
+    fails(deployment.local(0, update + broken), "is halted");
+    awaitFinding(1, "with a corrected jar");
+    succeeds(deployment.local(0, update + fixed + " --local"));
+    fails(deployment.local(0, "backend:update acme --unpin"), "only rolls forward");
+
+    succeeds(deployment.local(1, update + fixed));
+    succeeds(deployment.local(0, "backend:update acme --unpin"));
+    assertEquals(Set.of("3.0.1"), deployment.versions());
+    assertEquals(1, BundleJar.startedBy(folder.resolve(broken).normalize()).size());
+    awaitHealthy();
   }
 
   private static String remote(int server, String line) throws Exception {

@@ -88,7 +88,9 @@ public final class PluginRolloutAdmin implements PluginRollouts {
     return local
         ? pinned(pins.returnToShipped(bundle, new Consent(discard, false)))
         : rollOut(
-            read(), declared.checkReturnToShipped(bundle), new Terms(Occasion.ROLLBACK, discard));
+            readToSupersede(bundle),
+            declared.checkReturnToShipped(bundle),
+            new Terms(Occasion.ROLLBACK, discard));
   }
 
   @Override
