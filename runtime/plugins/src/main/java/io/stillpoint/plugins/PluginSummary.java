@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param files the jars in {@code deploy/} that contain an installed bundle
  * @param shipped whether the distribution has a version of the bundle
  * @param notes which overrides the shipped version supersedes, and which hide it although it is
- *     newer
+ *     newer; and how a new version fares on probation
  * @param signers the certificates whose valid signatures cover every entry, trusted or not; empty
  *     while a change prevents their verification
  */

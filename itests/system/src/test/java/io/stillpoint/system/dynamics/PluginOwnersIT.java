@@ -187,7 +187,7 @@ class PluginOwnersIT {
       }
     }
     awaitListed("withdrawn", "1.0.0 deployment");
-    Waits.until("the deployment follows", () -> !health("deployment").contains("has withdrawn"));
+    Waits.until("the deployment follows", () -> !health("deployment").contains("still declares"));
     assertFails("no previous version", "backend:rollback", "withdrawn");
   }
 

@@ -429,7 +429,7 @@ class RolloutIT {
         "job:list; health:check",
         output ->
             !output.matches(
-                "(?s).*(rollout [^\n]*(queued|applying|reverting)|has withdrawn|differ in).*"));
+                "(?s).*(rollout [^\n]*(queued|applying|reverting)|still declares|differ in).*"));
   }
 
   private static void awaitHealthy() throws Exception {

@@ -70,7 +70,7 @@ public interface DeploymentTarget {
    */
   boolean hasApplied(Declaration declaration);
 
-  /** Returns how an applied declaration stands. Any but a plugin is settled. Does not block. */
+  /** Returns how an applied declaration stands. Any but a plugin is settled. */
   PluginStanding standing(Declaration applied);
 
   /** Returns a digest of each setting in effect that should be the same on all servers, by key. */

@@ -13,9 +13,4 @@ public interface InstanceChecks {
    * @return what has failed, or empty
    */
   Optional<String> probe(String instance);
-
-  /**
-   * Returns why an instance is in quarantine, or would be if it were not the home. Does not block.
-   */
-  Optional<String> quarantineCause(String instance);
 }

@@ -23,10 +23,10 @@ public sealed interface PluginStanding {
   record Settled() implements PluginStanding {}
 
   /**
-   * The version has failed its probation. A restart does not change that.
+   * The version has failed its probation.
    *
-   * @param reversible false if the version has raised the schema, and so keeps running. Otherwise
-   *     this server returns to the previous version by itself.
+   * @param reversible false if the version has raised the schema or replaced a failed one, and so
+   *     keeps running. Otherwise this server returns to the previous version by itself.
    */
   record Failed(String reason, boolean reversible) implements PluginStanding {}
 

@@ -4,6 +4,7 @@ import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.guard.BackendMonitor;
+import io.stillpoint.engine.backend.guard.CallCounters;
 import io.stillpoint.engine.backend.guard.ContractViolation;
 import io.stillpoint.engine.backend.guard.GuardedStorage;
 import io.stillpoint.engine.backend.guard.WriteFailures;
@@ -186,6 +187,11 @@ public final class BackendServices {
     return monitors.computeIfAbsent(
         instance,
         name -> new BackendMonitor(name, violation -> violationListener.accept(violation)));
+  }
+
+  /** Returns the counters of an instance's latest storage service. */
+  public CallCounters counters(String instance) {
+    return monitor(instance).counters();
   }
 
   /** Returns the write failures of each registered instance, ordered by name. */

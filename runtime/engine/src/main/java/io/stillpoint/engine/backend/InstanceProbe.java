@@ -52,23 +52,12 @@ public final class InstanceProbe implements InstanceChecks {
 
   private final BackendDirectory backends;
   private final SnapshotDirectory snapshots;
-  private final InstanceQuarantine quarantine;
 
   @Activate
   public InstanceProbe(
-      @Reference BackendDirectory backends,
-      @Reference SnapshotDirectory snapshots,
-      @Reference InstanceQuarantine quarantine) {
+      @Reference BackendDirectory backends, @Reference SnapshotDirectory snapshots) {
     this.backends = backends;
     this.snapshots = snapshots;
-    this.quarantine = quarantine;
-  }
-
-  @Override
-  public Optional<String> quarantineCause(String instance) {
-    return quarantine
-        .tripCause(instance)
-        .map(cause -> "'" + instance + "' failed repeatedly; most recently it " + cause + ".");
   }
 
   @Override

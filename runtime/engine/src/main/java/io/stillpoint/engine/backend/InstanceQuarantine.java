@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +91,7 @@ public final class InstanceQuarantine {
   }
 
   private void poll() {
+    services.monitors().forEach(monitor -> monitor.counters().expire());
     if (!recentlyPaused()) {
       services.monitors().forEach(BackendMonitor::cancelOverdueCalls);
     }
@@ -150,13 +150,13 @@ public final class InstanceQuarantine {
     }
   }
 
-  /** Returns the last violation if the current service has had too many, even on the home. */
-  Optional<String> tripCause(String instance) {
+  /** Returns whether the current service has had too many violations, even on the home. */
+  public boolean hasTripped(String instance) {
     synchronized (breakers) {
-      return Optional.ofNullable(breakers.get(instance))
-          .filter(
-              breaker -> breaker.isQuarantined() && breaker.service() == services.storage(instance))
-          .map(CircuitBreakerState::cause);
+      CircuitBreakerState breaker = breakers.get(instance);
+      return breaker != null
+          && breaker.isQuarantined()
+          && breaker.service() == services.storage(instance);
     }
   }
 

@@ -1,10 +1,10 @@
 package io.stillpoint.engine.deployment;
 
 import static io.stillpoint.engine.codec.FieldType.EPOCH_MILLIS;
-import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.LONG;
 import static io.stillpoint.engine.codec.FieldType.enumOf;
-import static io.stillpoint.engine.codec.FieldType.listOf;
 import static io.stillpoint.engine.codec.FieldType.mapOf;
+import static io.stillpoint.engine.codec.FieldType.objectOf;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
@@ -12,8 +12,11 @@ import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.CallCounts;
+import io.stillpoint.engine.admin.CallCounts.Tally;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.deployment.Sightings.Sighting;
 import io.stillpoint.support.coordination.EpochMark;
@@ -60,6 +63,18 @@ public final class ServerRegistry {
 
   private static final int MAX_SERVERS = 10_000;
 
+  private static final Layout<Tally> TALLY =
+      fields ->
+          new Tally(
+              fields.required("calls", LONG, Tally::calls),
+              fields.required("errors", LONG, Tally::errors),
+              fields.required("unanswered", LONG, Tally::unanswered));
+
+  private static final Layout<CallCounts> CALLS =
+      fields ->
+          new CallCounts(
+              fields.required("operations", mapOf(objectOf(TALLY)), CallCounts::byOperation));
+
   /** Whether a server can use an instance. */
   public enum Reach {
     SERVING,
@@ -74,14 +89,14 @@ public final class ServerRegistry {
    *
    * @param contact by that server's clock
    * @param instances by name, or by {@link #ANY_OTHER}
-   * @param shared the instances whose databases other servers can use too
-   * @param details the fields that only people read
+   * @param shared the calls to each instance whose database other servers can use too
+   * @param details what {@code server:list} shows
    */
   public record Report(
       String id,
       Instant contact,
       Map<String, Reach> instances,
-      List<String> shared,
+      Map<String, CallCounts> shared,
       ServerDetails details) {
 
     public Reach reach(String instance) {
@@ -89,7 +104,7 @@ public final class ServerRegistry {
     }
 
     public List<String> servingShared() {
-      return serving().stream().filter(shared::contains).toList();
+      return serving().stream().filter(shared::containsKey).toList();
     }
 
     /** Returns the instances that the server is known to serve. */
@@ -220,6 +235,11 @@ public final class ServerRegistry {
     return running(deadline).stream().map(Report::contact).max(Instant::compareTo);
   }
 
+  /** Returns the other servers' reports as this one last read them. Does not block. */
+  public List<Report> lastSeen() {
+    return sightings.last().stream().map(other -> decode(other.row())).toList();
+  }
+
   private boolean isAlone(Deadline deadline) {
     try (Lease<CoordinationStore> lease = metadata.lease()) {
       return !lease.service().hasOtherServers(deadline);
@@ -264,9 +284,9 @@ public final class ServerRegistry {
                 Objects.requireNonNullElse(
                     fields.optional(
                         "shared",
-                        listOf(TEXT),
+                        mapOf(objectOf(CALLS)),
                         report -> report.shared().isEmpty() ? null : report.shared()),
-                    List.of()),
+                    Map.of()),
                 fields.inline(ServerDetails.LAYOUT, Report::details)));
   }
 }

@@ -27,6 +27,10 @@ final class Sightings {
     inheritsAll = true;
   }
 
+  synchronized List<Sighting> last() {
+    return List.copyOf(byServer.values());
+  }
+
   synchronized boolean hasLooked() {
     return hasLooked;
   }

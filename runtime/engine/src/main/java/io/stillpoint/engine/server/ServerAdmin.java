@@ -5,6 +5,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.CallCounts;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.RequestStatistics;
 import io.stillpoint.engine.admin.Servers;
@@ -12,6 +13,8 @@ import io.stillpoint.engine.admin.Usage;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.OptionalBundle;
+import io.stillpoint.engine.backend.guard.CallCounters;
+import io.stillpoint.engine.backend.guard.CallOutcome;
 import io.stillpoint.engine.deployment.HomeLocator;
 import io.stillpoint.engine.deployment.HomeMover;
 import io.stillpoint.engine.deployment.Metadata;
@@ -38,6 +41,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -71,6 +75,7 @@ public final class ServerAdmin implements Servers {
   private static final Duration DISMISSAL_TIMEOUT = Duration.ofSeconds(20);
 
   private static final int BUSIEST = 50;
+  private static final String REPORT_OPERATION = "server report";
 
   private final BundleContext context;
   private final BackendDirectory backends;
@@ -292,12 +297,34 @@ public final class ServerAdmin implements Servers {
   private synchronized void report(BiConsumer<Report, Deadline> store) {
     Map<String, Reach> instances = reach();
     List<Map<String, String>> setup = setup();
-    List<String> shared = instances.keySet().stream().filter(backends::isShared).toList();
-    store.accept(
-        ServerReports.toReport(describeSelf(lastHealth), instances, shared),
-        Deadline.after(TIMEOUT));
+    Report report = ServerReports.toReport(describeSelf(lastHealth), instances, sharedCalls());
+    counted(() -> store.accept(report, Deadline.after(TIMEOUT)));
     reported = instances;
     reportedSetup = setup;
+  }
+
+  /** No guard wraps a backend's own metadata store, so the reports are the sample of its calls. */
+  private void counted(Runnable report) {
+    CallCounters counters = backends.services().counters(metadata.home());
+    try {
+      report.run();
+      counters.count(REPORT_OPERATION, CallOutcome.ANSWERED);
+    } catch (RuntimeException e) {
+      // A ServiceException means that the engine has not called the backend.
+      if (!(e instanceof ServiceException)) {
+        counters.count(REPORT_OPERATION, CallOutcome.ofFailure(e));
+      }
+      throw e;
+    }
+  }
+
+  private Map<String, CallCounts> sharedCalls() {
+    return backends.instances().stream()
+        .map(InstanceState::name)
+        .distinct()
+        .filter(backends::isShared)
+        .collect(
+            Collectors.toMap(name -> name, name -> backends.services().counters(name).total()));
   }
 
   private List<Map<String, String>> setup() {

@@ -1,12 +1,12 @@
 package io.stillpoint.engine.server;
 
+import io.stillpoint.engine.admin.CallCounts;
 import io.stillpoint.engine.admin.Servers.Status;
 import io.stillpoint.engine.admin.Servers.Summary;
 import io.stillpoint.engine.deployment.ServerDetails;
 import io.stillpoint.engine.deployment.ServerRegistry.Peer;
 import io.stillpoint.engine.deployment.ServerRegistry.Reach;
 import io.stillpoint.engine.deployment.ServerRegistry.Report;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 final class ServerReports {
   private ServerReports() {}
 
-  static Report toReport(Summary server, Map<String, Reach> instances, List<String> shared) {
+  static Report toReport(
+      Summary server, Map<String, Reach> instances, Map<String, CallCounts> shared) {
     return new Report(
         server.id(),
         server.lastContact(),

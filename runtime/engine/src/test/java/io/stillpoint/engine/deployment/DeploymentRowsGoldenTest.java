@@ -35,7 +35,7 @@ class DeploymentRowsGoldenTest {
                 List.of()));
     assertSameBytes(
         "server-report.json",
-        new ServerRegistry.Report("s1", day(1), instances, List.of(), full),
+        new ServerRegistry.Report("s1", day(1), instances, Map.of(), full),
         ServerRegistry.codec("s1"));
   }
 

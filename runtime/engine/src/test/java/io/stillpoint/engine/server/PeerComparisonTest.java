@@ -2,6 +2,7 @@ package io.stillpoint.engine.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stillpoint.engine.admin.CallCounts;
 import io.stillpoint.engine.deployment.ServerRegistry.Peer;
 import io.stillpoint.engine.deployment.ServerRegistry.Reach;
 import io.stillpoint.engine.deployment.ServerRegistry.Report;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +29,12 @@ class PeerComparisonTest {
   private static Peer peer(int second, Reach orders, String... shared) {
     Map<String, Reach> instances = Map.of("home", Reach.SERVING, "orders", orders);
     return new Peer(
-        new Report("peer", Instant.ofEpochSecond(second), instances, List.of(shared), null),
+        new Report(
+            "peer",
+            Instant.ofEpochSecond(second),
+            instances,
+            Stream.of(shared).collect(Collectors.toMap(name -> name, name -> CallCounts.NONE)),
+            null),
         Duration.ZERO);
   }
 

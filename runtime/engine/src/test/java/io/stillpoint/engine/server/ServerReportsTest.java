@@ -39,7 +39,7 @@ class ServerReportsTest {
   void listsWhatAnotherServerReports() {
     beat(1);
     Summary other = server("other", Duration.ZERO);
-    servers.put(ServerReports.toReport(other, Map.of(), List.of()), deadline());
+    servers.put(ServerReports.toReport(other, Map.of(), Map.of()), deadline());
     assertEquals(other, ServerReports.toSummary(servers.others(deadline()).get(0)));
   }
 
@@ -109,13 +109,13 @@ class ServerReportsTest {
   private void beat(int times) {
     for (int i = 0; i < times; i++) {
       servers.heartbeat(
-          ServerReports.toReport(server(servers.id(), Duration.ZERO), Map.of(), List.of()),
+          ServerReports.toReport(server(servers.id(), Duration.ZERO), Map.of(), Map.of()),
           deadline());
     }
   }
 
   private void report(String id, Duration clockLag) {
-    servers.put(ServerReports.toReport(server(id, clockLag), Map.of(), List.of()), deadline());
+    servers.put(ServerReports.toReport(server(id, clockLag), Map.of(), Map.of()), deadline());
   }
 
   private Map<String, Boolean> liveness() {

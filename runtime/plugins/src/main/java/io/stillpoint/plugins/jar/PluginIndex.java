@@ -20,6 +20,9 @@ final class PluginIndex {
   private static final String PREVIOUS = "previous/";
   private static final String FAILED_UPDATE = "withdrawn/";
   private static final String REASON = "reason/";
+  private static final String PROBATION = "probation/";
+  private static final String REVERSIBLE = "reversible/";
+  private static final String FAILURE = "failure/";
 
   private PluginIndex() {}
 
@@ -30,6 +33,12 @@ final class PluginIndex {
       index.setProperty(DECLARED + bundle, format(state.declared()));
       state.pinned().ifPresent(source -> index.setProperty(PINNED + bundle, format(source)));
       state.previous().ifPresent(source -> index.setProperty(PREVIOUS + bundle, format(source)));
+      if (state.probation().isPresent()) {
+        ProbationState probation = state.probation().get();
+        index.setProperty(PROBATION + bundle, probation.version());
+        index.setProperty(REVERSIBLE + bundle, String.valueOf(probation.reversible()));
+        probation.failure().ifPresent(reason -> index.setProperty(FAILURE + bundle, reason));
+      }
       if (state.failedUpdate().isPresent()) {
         index.setProperty(FAILED_UPDATE + bundle, state.failedUpdate().get().sha256());
         index.setProperty(REASON + bundle, state.failedUpdate().get().reason());
@@ -62,9 +71,20 @@ final class PluginIndex {
                   .map(
                       jar ->
                           new PluginState.FailedUpdate(
-                              jar, index.getProperty(REASON + bundle, "")))));
+                              jar, index.getProperty(REASON + bundle, ""))),
+              parseProbation(index, bundle)));
     }
     return states;
+  }
+
+  private static Optional<ProbationState> parseProbation(Properties index, String bundle) {
+    return Optional.ofNullable(index.getProperty(PROBATION + bundle))
+        .map(
+            version ->
+                new ProbationState(
+                    version,
+                    Boolean.parseBoolean(index.getProperty(REVERSIBLE + bundle)),
+                    Optional.ofNullable(index.getProperty(FAILURE + bundle))));
   }
 
   private static String format(Source source) {

@@ -11,40 +11,52 @@ import java.util.stream.Stream;
  * @param pinned the version that overrides every owner on this server
  * @param previous the version that the last update has replaced
  * @param failedUpdate a declared jar that this server has rolled back, until the others follow
+ * @param probation of the running version
  */
 public record PluginState(
     String bundle,
     Source declared,
     Optional<Source> pinned,
     Optional<Source> previous,
-    Optional<FailedUpdate> failedUpdate) {
+    Optional<FailedUpdate> failedUpdate,
+    Optional<ProbationState> probation) {
   /** The digest of a jar that failed soon after its update, and how it failed. */
   public record FailedUpdate(String sha256, String reason) {}
 
   /** Returns the state of a plugin that nothing has changed. */
   public static PluginState initial(String bundle) {
     return new PluginState(
-        bundle, Source.SHIPPED, Optional.empty(), Optional.empty(), Optional.empty());
+        bundle,
+        Source.SHIPPED,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   public PluginState withDeclared(Source source) {
-    return new PluginState(bundle, source, pinned, previous, Optional.empty());
+    return new PluginState(bundle, source, pinned, previous, Optional.empty(), probation);
   }
 
   public PluginState withPin(Source source) {
-    return new PluginState(bundle, declared, Optional.of(source), previous, failedUpdate);
+    return new PluginState(
+        bundle, declared, Optional.of(source), previous, failedUpdate, probation);
   }
 
   public PluginState withoutPin() {
-    return new PluginState(bundle, declared, Optional.empty(), previous, failedUpdate);
+    return new PluginState(bundle, declared, Optional.empty(), previous, failedUpdate, probation);
   }
 
   public PluginState withPrevious(Optional<Source> source) {
-    return new PluginState(bundle, declared, pinned, source, failedUpdate);
+    return new PluginState(bundle, declared, pinned, source, failedUpdate, probation);
   }
 
   public PluginState withFailedUpdate(FailedUpdate failed) {
-    return new PluginState(bundle, declared, pinned, previous, Optional.of(failed));
+    return new PluginState(bundle, declared, pinned, previous, Optional.of(failed), probation);
+  }
+
+  public PluginState withProbation(Optional<ProbationState> next) {
+    return new PluginState(bundle, declared, pinned, previous, failedUpdate, next);
   }
 
   Stream<Source> sources() {

@@ -44,7 +44,7 @@ public final class StartupBundles {
   /** Pins a jar, which may be a shipped one, for a server that cannot start with its plugins. */
   public void pin(Path file) throws IOException, RejectedJarException {
     PluginJar jar = PluginJar.read(file, file.toString());
-    PluginState state = store.stateOf(jar.symbolicName());
+    PluginState state = store.stateOf(jar.symbolicName()).withProbation(Optional.empty());
     for (BundleFile shipped : distribution) {
       if (Files.isSameFile(shipped.jar(), file)) {
         store.save(state.withPin(Source.SHIPPED));

@@ -1,64 +1,62 @@
 package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.plugins.BackendBundle;
-import io.stillpoint.plugins.BackendBundles;
+import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.jar.PluginOwners;
 import io.stillpoint.plugins.jar.PluginState;
 import io.stillpoint.plugins.jar.PluginStore;
+import io.stillpoint.plugins.jar.ProbationState;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.plugins.jar.Source;
 import io.stillpoint.server.audit.Actor;
 import io.stillpoint.server.audit.AuditEvent;
 import io.stillpoint.support.concurrent.Failures;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import org.osgi.framework.BundleException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Returns to the previous version of a bundle that is quarantined during its {@link Probation}. */
+/** Returns to the previous version of a bundle that has failed its {@link Probation}. */
 final class AutomaticRollback {
   private static final Logger LOG = LoggerFactory.getLogger(AutomaticRollback.class);
 
   private final ChangeRunner runner;
   private final PluginSwitch plugins;
   private final PluginStore store;
-
   private final Probation probation;
-  private final BackendBundles bundles;
-  private final BundleLifecycle lifecycle;
+
+  /**
+   * The bundles whose failure was acted on. Each attempt suspends requests, so none is repeated.
+   */
+  private final Set<String> attempted = new HashSet<>();
 
   AutomaticRollback(
-      ChangeRunner runner,
-      PluginSwitch plugins,
-      PluginStore store,
-      Probation probation,
-      BackendBundles bundles,
-      BundleLifecycle lifecycle) {
+      ChangeRunner runner, PluginSwitch plugins, PluginStore store, Probation probation) {
     this.runner = runner;
     this.plugins = plugins;
     this.store = store;
     this.probation = probation;
-    this.bundles = bundles;
-    this.lifecycle = lifecycle;
   }
 
   void poll() {
-    for (String bundle : probation.bundles()) {
-      bundles
-          .find(bundle)
-          .map(BackendBundle::bundle)
-          .flatMap(lifecycle::quarantineCause)
-          .ifPresent(cause -> rollBackAndAudit(bundle, cause));
+    for (PluginState state : store.states()) {
+      String bundle = state.bundle();
+      if (state.probation().flatMap(ProbationState::failure).isEmpty()) {
+        attempted.remove(bundle);
+      } else if (probation.standing(bundle) instanceof PluginStanding.Failed failed
+          && failed.reversible()
+          && attempted.add(bundle)) {
+        rollBackAndAudit(bundle, failed.reason());
+      }
     }
   }
 
   private void rollBackAndAudit(String bundle, String cause) {
-    LOG.warn("Rolling back {} soon after its update: {}", bundle, cause);
-    probation.end(bundle);
     try {
       runner.change("Roll back " + bundle, () -> rollBack(bundle, cause));
       audit(bundle, AuditEvent.Result.DONE, cause);
@@ -85,7 +83,7 @@ final class AutomaticRollback {
     // No file has a say: one that has appeared since the update must not prevent the return.
     PluginChange change = plugins.apply(plugins.plan(PluginOwners.exactly(next), Consent.NONE));
     // An operator who reacts to the same fault must not bring the bad version back.
-    store.save(next.withPrevious(Optional.empty()));
+    store.save(store.stateOf(bundle).withPrevious(Optional.empty()));
     return change.withNote(cause);
   }
 

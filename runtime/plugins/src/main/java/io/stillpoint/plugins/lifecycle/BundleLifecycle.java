@@ -178,13 +178,6 @@ final class BundleLifecycle {
     return problem.isEmpty();
   }
 
-  /** Returns why one of a bundle's instances is in quarantine. */
-  Optional<String> quarantineCause(Bundle bundle) {
-    return instances(bundle, instance -> true).stream()
-        .flatMap(instance -> checks.quarantineCause(instance).stream())
-        .findFirst();
-  }
-
   /** Starts a bundle, without waiting for its instances. */
   void start(Bundle bundle) {
     journal.step(Step.START);

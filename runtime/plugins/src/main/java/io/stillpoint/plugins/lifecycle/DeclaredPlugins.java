@@ -43,6 +43,7 @@ public final class DeclaredPlugins {
   private final Overrides overrides;
   private final JarCopies copies;
   private final BundlePlanner planner;
+  private final Probation probation;
 
   DeclaredPlugins(
       ChangeRunner runner,
@@ -51,7 +52,8 @@ public final class DeclaredPlugins {
       DeployedJars deployed,
       Overrides overrides,
       JarCopies copies,
-      BundlePlanner planner) {
+      BundlePlanner planner,
+      Probation probation) {
     this.runner = runner;
     this.plugins = plugins;
     this.store = store;
@@ -59,6 +61,7 @@ public final class DeclaredPlugins {
     this.overrides = overrides;
     this.copies = copies;
     this.planner = planner;
+    this.probation = probation;
   }
 
   /** Checks that this server could install a jar, and returns its declaration. */
@@ -235,12 +238,25 @@ public final class DeclaredPlugins {
   }
 
   public PluginStanding standing(Plugin plugin) {
-    return store
-        .stateOf(plugin.bundle())
-        .failedUpdate()
-        .filter(failed -> failed.sha256().equals(plugin.sha256()))
-        .<PluginStanding>map(failed -> new PluginStanding.Failed(failed.reason(), true))
-        .orElseGet(PluginStanding.Settled::new);
+    PluginState state = store.stateOf(plugin.bundle());
+    Optional<PluginState.FailedUpdate> undone =
+        state.failedUpdate().filter(failed -> failed.sha256().equals(plugin.sha256()));
+    if (undone.isPresent()) {
+      return new PluginStanding.Failed(undone.get().reason(), true);
+    } else if (plugin.isAbsent()) {
+      return new PluginStanding.Settled();
+    } else if (!hasApplied(plugin)) {
+      return new PluginStanding.NotRun("This server has not applied the version.");
+    }
+    PluginStanding standing =
+        switch (deployed.owners(state).effective()) {
+          case PIN -> new PluginStanding.NotRun(LocalPins.describe(plugin.bundle()));
+          case FILE ->
+              new PluginStanding.NotRun("A file in deploy/ owns the bundle on this server.");
+          case DEPLOYMENT, DISTRIBUTION -> probation.standing(plugin.bundle());
+        };
+    // After a concurrent rollback, that would be the standing of the previous version.
+    return state.equals(store.stateOf(plugin.bundle())) ? standing : standing(plugin);
   }
 
   private void requireNoFile(String bundle) throws RejectedJarException {

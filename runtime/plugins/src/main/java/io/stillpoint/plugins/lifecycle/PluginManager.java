@@ -1,6 +1,7 @@
 package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.CallStatistics;
 import io.stillpoint.engine.admin.ChangeGuard;
 import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.InstanceChecks;
@@ -21,18 +22,21 @@ import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.plugins.jar.PluginOwners;
 import io.stillpoint.plugins.jar.PluginState;
 import io.stillpoint.plugins.jar.PluginStore;
+import io.stillpoint.plugins.jar.ProbationState;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.plugins.jar.Source;
 import io.stillpoint.plugins.jar.TrustPolicy;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -50,7 +54,7 @@ public final class PluginManager implements Plugins {
   private static final Logger LOG = LoggerFactory.getLogger(PluginManager.class);
 
   /** Allows two polls and an install within one second (RT-2). */
-  private static final long POLL_INTERVAL_MILLIS = 200;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final ChangeJournal journal = new ChangeJournal();
   private final BackendBundles bundles;
@@ -67,6 +71,7 @@ public final class PluginManager implements Plugins {
   private final LocalPins pins;
   private final FilePlugins files;
   private final DeployWatcher watcher;
+  private final Probation probation;
   private final AutomaticRollback rollback;
   private final ScheduledExecutorService poller;
 
@@ -75,6 +80,7 @@ public final class PluginManager implements Plugins {
       BundleContext context,
       @Reference InstanceControl engine,
       @Reference InstanceChecks checks,
+      @Reference CallStatistics statistics,
       @Reference ChangeGuard guard,
       @Reference Deployment deployment,
       @Reference BackendBundles bundles)
@@ -93,26 +99,34 @@ public final class PluginManager implements Plugins {
         new BundlePlanner(
             framework, lifecycle, new RequirementChecker(context), copies, bundles, guard);
     BundleInstaller installer = new BundleInstaller(framework, lifecycle, copies, folders, journal);
-    Probation probation = new Probation();
+    probation = new Probation(store, bundles, engine, checks, statistics);
     PluginSwitch plugins =
         new PluginSwitch(store, folders, copies, planner, installer, probation, journal);
     jars = new StoredJars(store, deployment::neededJars);
     runner = new ChangeRunner(journal, copies, jars);
 
-    declared = new DeclaredPlugins(runner, plugins, store, deployed, overrides, copies, planner);
+    declared =
+        new DeclaredPlugins(
+            runner, plugins, store, deployed, overrides, copies, planner, probation);
     pins = new LocalPins(runner, plugins, store, deployed, overrides, copies, planner, deployment);
     files = new FilePlugins(runner, plugins, store, deployed, overrides, copies, framework);
     watcher = new DeployWatcher(deployed, store, files);
-    rollback = new AutomaticRollback(runner, plugins, store, probation, bundles, lifecycle);
+    rollback = new AutomaticRollback(runner, plugins, store, probation);
     poller = Threads.scheduler("stillpoint-deploy", 1);
-    ScheduledFuture<?> unused =
-        poller.scheduleWithFixedDelay(this::poll, 0, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    repeat(watcher::poll, POLL_INTERVAL);
+    repeat(rollback::poll, POLL_INTERVAL);
+    repeat(probation::observe, VersionWatch.INTERVAL);
   }
 
-  private void poll() {
+  private void repeat(Runnable task, Duration interval) {
+    ScheduledFuture<?> unused =
+        poller.scheduleWithFixedDelay(
+            () -> poll(task), 0, interval.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void poll(Runnable task) {
     try {
-      runner.ifIdle(rollback::poll);
-      runner.ifIdle(watcher::poll);
+      runner.ifIdle(task);
     } catch (RuntimeException e) {
       // An uncaught exception would silently cancel the schedule.
       LOG.error("Cannot check the plugins", e);
@@ -225,7 +239,7 @@ public final class PluginManager implements Plugins {
         Optional.of(owners.effective()),
         owners.files().stream().map(file -> "deploy/" + file.getFileName()).toList(),
         copies.isShipped(bundle.getSymbolicName()),
-        owners.notes(),
+        Stream.concat(owners.notes().stream(), probation.describe(backend).stream()).toList(),
         signers.of(bundle));
   }
 
@@ -235,6 +249,9 @@ public final class PluginManager implements Plugins {
     for (PluginState state : store.states()) {
       if (state.pinned().isPresent()) {
         warnings.add(LocalPins.describe(state.bundle()));
+      }
+      if (state.probation().flatMap(ProbationState::failure).isPresent()) {
+        bundles.find(state.bundle()).flatMap(probation::describe).ifPresent(warnings::add);
       }
       if (isLeftOut(state)) {
         warnings.add(

@@ -1,6 +1,7 @@
 package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.CallCounts;
 import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.PluginActivity.Step;
 import io.stillpoint.plugins.PluginChange;
@@ -8,11 +9,14 @@ import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.plugins.jar.PluginOwners;
 import io.stillpoint.plugins.jar.PluginState;
 import io.stillpoint.plugins.jar.PluginStore;
+import io.stillpoint.plugins.jar.ProbationState;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.plugins.jar.Source;
 import io.stillpoint.plugins.jar.TrustPolicy;
+import io.stillpoint.support.concurrent.Failures;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import org.osgi.framework.BundleException;
 import org.slf4j.Logger;
@@ -54,6 +58,10 @@ final class PluginSwitch {
 
   /** A checked change of a bundle, and the state to save with it. */
   record Plan(PluginState state, BundlePlan bundle) {
+    Plan withProbation(Optional<ProbationState> update) {
+      return new Plan(state.withProbation(update), bundle);
+    }
+
     boolean changesBundle() {
       return !(bundle instanceof BundlePlan.Keep || bundle instanceof BundlePlan.LeaveAbsent);
     }
@@ -85,6 +93,11 @@ final class PluginSwitch {
   /** Applies a plan. The state is saved last, so a version that crashes the server is forgotten. */
   PluginChange apply(Plan plan)
       throws RejectedJarException, BundleException, InterruptedException, IOException {
+    return switchTo(plan.changesBundle() ? plan.withProbation(Optional.empty()) : plan);
+  }
+
+  private PluginChange switchTo(Plan plan)
+      throws RejectedJarException, BundleException, InterruptedException, IOException {
     PluginState state = stage(plan);
     PluginChange change = installer.apply(plan.bundle());
     if (plan.changesBundle()) {
@@ -101,14 +114,34 @@ final class PluginSwitch {
     return change;
   }
 
-  /** Like {@link #apply}, and puts a new version on probation if there is a way back. */
+  /** Like {@link #apply}, and puts a new version on probation. */
   PluginChange applyOnProbation(Plan plan)
       throws RejectedJarException, BundleException, InterruptedException, IOException {
-    PluginChange change = apply(plan);
-    if (plan.bundle() instanceof BundlePlan.Replace replace && replace.isReversible()) {
-      probation.begin(change.bundle());
+    if (!(plan.bundle() instanceof BundlePlan.Replace replace)) {
+      // Repeating an update gives a version that has failed, and could not be undone, another
+      // chance.
+      Optional<ProbationState> kept =
+          plan.state().probation().map(update -> update.reversible() ? update : update.restarted());
+      return apply(plan.withProbation(kept));
     }
-    return change;
+    boolean replacesFailed = plan.state().probation().flatMap(ProbationState::failure).isPresent();
+    ProbationState update =
+        ProbationState.begun(
+            replace.jar().version().toString(), replace.isReversible() && !replacesFailed);
+    Map<String, CallCounts> baseline = probation.baseline(replace.bundle());
+    try {
+      PluginChange change = switchTo(plan.withProbation(Optional.of(update)));
+      probation.begin(change.bundle(), update, baseline);
+      return change;
+    } catch (AdminException e) {
+      if (!replace.isReversible()) {
+        store.save(
+            store
+                .stateOf(plan.state().bundle())
+                .withProbation(Optional.of(update.failed(Failures.message(e)))));
+      }
+      throw e;
+    }
   }
 
   /** Saves a declaration that a pin or a file keeps from taking effect. */

@@ -1,29 +1,203 @@
 package io.stillpoint.plugins.lifecycle;
 
-import io.stillpoint.api.storage.Deadline;
-import java.time.Duration;
+import io.stillpoint.engine.admin.CallCounts;
+import io.stillpoint.engine.admin.CallStatistics;
+import io.stillpoint.engine.admin.InstanceChecks;
+import io.stillpoint.engine.admin.InstanceControl;
+import io.stillpoint.engine.admin.PluginStanding;
+import io.stillpoint.engine.admin.RolloutSettings;
+import io.stillpoint.plugins.BackendBundle;
+import io.stillpoint.plugins.BackendBundles;
+import io.stillpoint.plugins.jar.PluginState;
+import io.stillpoint.plugins.jar.PluginStore;
+import io.stillpoint.plugins.jar.ProbationState;
+import io.stillpoint.server.audit.Actor;
+import io.stillpoint.server.audit.AuditEvent;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.osgi.framework.Bundle;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Remembers the bundles that are so new that a quarantine rolls them back. Thread safe. */
+/**
+ * Watches each new version until it has served for the probation time, or has failed. It needs no
+ * metadata store, whose own backend may be the one that fails.
+ *
+ * <p>{@link ChangeRunner} serializes the changes and observations. Any thread may ask for a
+ * standing.
+ */
 final class Probation {
-  private static final Duration DURATION = Duration.ofMinutes(10);
+  private static final Logger LOG = LoggerFactory.getLogger(Probation.class);
+
+  private final PluginStore store;
+  private final BackendBundles bundles;
+  private final InstanceControl engine;
+  private final InstanceChecks checks;
+  private final CallStatistics statistics;
 
   /** By symbolic name. */
-  private final Map<String, Deadline> ends = new ConcurrentHashMap<>();
+  private final Map<String, VersionWatch> watches = new ConcurrentHashMap<>();
 
-  void begin(String symbolicName) {
-    ends.put(symbolicName, Deadline.after(DURATION));
+  Probation(
+      PluginStore store,
+      BackendBundles bundles,
+      InstanceControl engine,
+      InstanceChecks checks,
+      CallStatistics statistics) {
+    this.store = store;
+    this.bundles = bundles;
+    this.engine = engine;
+    this.checks = checks;
+    this.statistics = statistics;
   }
 
-  void end(String symbolicName) {
-    ends.remove(symbolicName);
+  /** Returns the recent calls of each serving instance, for comparison with the next version. */
+  Map<String, CallCounts> baseline(Bundle bundle) {
+    List<String> serving = serving(bundle);
+    // If none serves, the new version has to bring them back before it has proved anything.
+    return (serving.isEmpty() ? instances(bundle) : serving)
+        .stream().collect(Collectors.toMap(name -> name, name -> statistics.read(name).recent()));
   }
 
-  /** Returns the symbolic names of the bundles on probation. */
-  List<String> bundles() {
-    ends.values().removeIf(Deadline::hasPassed);
-    return List.copyOf(ends.keySet());
+  /** Begins to watch an update whose state has been saved. */
+  void begin(String bundle, ProbationState update, Map<String, CallCounts> baseline) {
+    watches.put(bundle, new VersionWatch(bundle, update, baseline, statistics, checks::probe));
+    audit(bundle, update, AuditEvent.Result.STARTED, "");
+  }
+
+  /** Forgets what was observed of a version that is being replaced. */
+  void end(String bundle) {
+    watches.remove(bundle);
+  }
+
+  /** Returns how the installed version of a bundle stands. */
+  PluginStanding standing(String bundle) {
+    return bundles
+        .find(bundle)
+        .map(this::standing)
+        .orElseGet(() -> new PluginStanding.NotRun("The bundle is not loaded on this server."));
+  }
+
+  private PluginStanding standing(BackendBundle backend) {
+    Optional<ProbationState> update = updateOf(backend);
+    Optional<String> failure = update.flatMap(ProbationState::failure);
+    if (failure.isPresent()) {
+      return new PluginStanding.Failed(failure.get(), update.orElseThrow().reversible());
+    } else if (!backend.isActive()) {
+      return new PluginStanding.NotRun("The bundle is stopped on this server.");
+    } else if (update.isEmpty()) {
+      return serving(backend.bundle()).isEmpty()
+          ? VersionWatch.NO_INSTANCE
+          : new PluginStanding.Settled();
+    }
+    VersionWatch watch = watches.get(backend.bundle().getSymbolicName());
+    return watch == null ? VersionWatch.UNOBSERVED : watch.standing();
+  }
+
+  /** Returns sentences for the operator if a bundle is on probation, or has failed it. */
+  Optional<String> describe(BackendBundle backend) {
+    PluginStanding standing = standing(backend);
+    if (standing instanceof PluginStanding.OnProbation watched) {
+      return Optional.of(
+          "%s is on probation, and has served %d of %d s. %s"
+              .formatted(
+                  backend.title(),
+                  watched.served().toSeconds(),
+                  engine.timeLimits().probation().toSeconds(),
+                  watched.evidence()));
+    } else if (standing instanceof PluginStanding.Failed failed) {
+      return Optional.of(
+          "%s has failed its probation: %s %s"
+              .formatted(
+                  backend.title(),
+                  failed.reason(),
+                  failed.reversible()
+                      ? "If it stays installed, run backend:rollback."
+                      : "There is no version to return to, so it stays. Update to a corrected version."));
+    }
+    return Optional.empty();
+  }
+
+  /** Observes every version on probation. Call it once per {@link VersionWatch#INTERVAL}. */
+  void observe() {
+    for (PluginState state : store.states()) {
+      if (state.probation().filter(update -> update.failure().isEmpty()).isPresent()) {
+        bundles
+            .find(state.bundle())
+            .ifPresent(backend -> updateOf(backend).ifPresent(update -> observe(backend, update)));
+      }
+    }
+  }
+
+  private void observe(BackendBundle backend, ProbationState update) {
+    String bundle = backend.bundle().getSymbolicName();
+    List<String> instances = instances(backend.bundle());
+    VersionWatch watch = watches.get(bundle);
+    if (watch == null) {
+      // The server has restarted, and no longer knows which instances served before, or how well.
+      begin(
+          bundle,
+          update,
+          instances.stream().collect(Collectors.toMap(name -> name, name -> CallCounts.NONE)));
+      return;
+    }
+    RolloutSettings limits = engine.timeLimits();
+    PluginStanding standing = watch.observe(instances, limits.canary());
+    try {
+      if (standing instanceof PluginStanding.Failed failed) {
+        LOG.warn("{} has failed its probation: {}", backend.title(), failed.reason());
+        conclude(bundle, Optional.of(update.failed(failed.reason())));
+        audit(bundle, update, AuditEvent.Result.FAILED, failed.reason());
+      } else if (standing instanceof PluginStanding.OnProbation watched
+          && watched.served().compareTo(limits.probation()) >= 0) {
+        conclude(bundle, Optional.empty());
+        audit(bundle, update, AuditEvent.Result.DONE, watched.evidence());
+      }
+    } catch (IOException e) {
+      LOG.warn("Cannot save how the probation of {} has ended: {}", bundle, e.getMessage());
+    }
+  }
+
+  private void conclude(String bundle, Optional<ProbationState> result) throws IOException {
+    store.save(store.stateOf(bundle).withProbation(result));
+    end(bundle);
+  }
+
+  /** Disregards the probation of a version that was replaced while the server was stopped. */
+  private Optional<ProbationState> updateOf(BackendBundle backend) {
+    return store
+        .stateOf(backend.bundle().getSymbolicName())
+        .probation()
+        .filter(update -> update.version().equals(backend.bundle().getVersion().toString()));
+  }
+
+  /** An instance may be configured without being registered, and the reverse. */
+  private List<String> instances(Bundle bundle) {
+    Stream<String> configured =
+        BackendBundle.declaredBy(bundle).stream()
+            .flatMap(backend -> bundles.configured(backend).stream())
+            .map(BackendBundle.ConfiguredInstance::instance);
+    Stream<String> registered =
+        engine.instances(bundle.getBundleId()).stream().map(InstanceControl.Instance::name);
+    return Stream.concat(configured, registered).distinct().toList();
+  }
+
+  private List<String> serving(Bundle bundle) {
+    return engine.instances(bundle.getBundleId()).stream()
+        .filter(InstanceControl.Instance::isServing)
+        .map(InstanceControl.Instance::name)
+        .toList();
+  }
+
+  private static void audit(
+      String bundle, ProbationState update, AuditEvent.Result result, String detail) {
+    new AuditEvent(Actor.SERVER, "probation", bundle + " " + update.version(), result)
+        .with("detail", detail)
+        .record();
   }
 }

@@ -104,6 +104,7 @@ class StartupBundlesTest {
         declared
             .withPin(Source.ABSENT)
             .withPrevious(Optional.of(store.add(jar("3.jar", "acme", 3))))
+            .withProbation(Optional.of(ProbationState.begun("2.0.0", true).failed("It failed.")))
             .withFailedUpdate(new PluginState.FailedUpdate("abc", "It said:\nno=1"));
     store.save(state);
     store.add(jar("4.jar", "acme", 4));

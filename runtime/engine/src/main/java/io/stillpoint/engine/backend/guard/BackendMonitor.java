@@ -31,6 +31,7 @@ public final class BackendMonitor {
   private final Set<RunningCall> running = ConcurrentHashMap.newKeySet();
   private final WriteFailures writeFailures = new WriteFailures();
   private final ExpiryTimer timer = new ExpiryTimer(this::timeOutLateStages);
+  private volatile CallCounters counters = new CallCounters();
 
   /**
    * Creates a monitor.
@@ -53,6 +54,15 @@ public final class BackendMonitor {
     listener.accept(new ContractViolation(instance, description));
   }
 
+  public CallCounters counters() {
+    return counters;
+  }
+
+  /** Begins at zero, so that a new service does not inherit the failures of the one before it. */
+  void resetCounters() {
+    counters = new CallCounters();
+  }
+
   public WriteFailures writeFailures() {
     return writeFailures;
   }
@@ -63,7 +73,7 @@ public final class BackendMonitor {
   }
 
   RunningCall begin(String operation, Deadline deadline) {
-    RunningCall call = new RunningCall(operation, deadline, null);
+    RunningCall call = new RunningCall(operation, deadline, counters, null);
     call.attachThread();
     return begin(call);
   }
@@ -74,7 +84,7 @@ public final class BackendMonitor {
    * @param onCancel completes the caller's future if the call is late; may run more than once
    */
   RunningCall begin(String operation, Deadline deadline, Runnable onCancel) {
-    RunningCall call = begin(new RunningCall(operation, deadline, onCancel));
+    RunningCall call = begin(new RunningCall(operation, deadline, counters, onCancel));
     timer.arm();
     return call;
   }

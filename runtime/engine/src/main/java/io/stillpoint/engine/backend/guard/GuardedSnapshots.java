@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * cursor that silently ends early.
  */
 public final class GuardedSnapshots implements SnapshotEngine {
+  /** A snapshot counts as one call, however much is read from it. */
+  private static final String OPERATION = "snapshot";
+
   private final SnapshotEngine snapshots;
   private final BackendMonitor monitor;
   private final Supplier<Limits> limits;
@@ -49,21 +52,28 @@ public final class GuardedSnapshots implements SnapshotEngine {
     this.limits = limits;
   }
 
+  private void reportViolation(String description, @Nullable Throwable cause) {
+    monitor.counters().amend(OPERATION, CallOutcome.ofFailure(cause));
+    monitor.reportViolation(description, cause);
+  }
+
   private <T> T guarded(String operation, Supplier<T> call) {
     try {
       return call.get();
     } catch (StorageException e) {
+      monitor.counters().amend(OPERATION, CallOutcome.ofFailure(e));
       throw monitor.attribute(e);
     } catch (IllegalStateException | OutOfMemoryError e) {
       throw e;
     } catch (RuntimeException | Error e) {
-      monitor.reportViolation("threw " + e + " in " + operation, e);
+      reportViolation("threw " + e + " in " + operation, e);
       throw monitor.attribute(new InternalException("the backend failed in " + operation, e));
     }
   }
 
   @Override
   public TableSnapshot openTableSnapshot(String account, String table, Deadline deadline) {
+    monitor.counters().count(OPERATION, CallOutcome.ANSWERED);
     openCount.incrementAndGet();
     try {
       return new Snapshot(
@@ -109,7 +119,7 @@ public final class GuardedSnapshots implements SnapshotEngine {
     consecutiveIncreases = external > externalPermits ? consecutiveIncreases + 1 : 0;
     externalPermits = external;
     if (consecutiveIncreases > 1) {
-      monitor.reportViolation("leaked the permits of closed snapshots", null);
+      reportViolation("leaked the permits of closed snapshots", null);
     }
   }
 
@@ -192,7 +202,7 @@ public final class GuardedSnapshots implements SnapshotEngine {
       if (ordered && entry != null) {
         if (last != null && entry.key().compareTo(last) <= 0) {
           close();
-          monitor.reportViolation("returned items out of order from a key-ordered snapshot", null);
+          reportViolation("returned items out of order from a key-ordered snapshot", null);
           throw new InternalException("the backend sent items out of order");
         }
         last = entry.key();

@@ -60,7 +60,7 @@ public final class GuardedStorage implements StorageEngine {
   private final ResponseValidator validator;
 
   /**
-   * Wraps a storage engine.
+   * Wraps a storage engine, whose calls the monitor then counts from zero.
    *
    * @param order the scan order that the instance declares
    * @param starter calls the methods that return a stage
@@ -71,6 +71,7 @@ public final class GuardedStorage implements StorageEngine {
     this.monitor = monitor;
     this.starter = starter;
     validator = new ResponseValidator(order);
+    monitor.resetCounters();
   }
 
   private <T> T read(String operation, Deadline deadline, Supplier<T> call) {
@@ -84,7 +85,9 @@ public final class GuardedStorage implements StorageEngine {
   private <T> T guarded(String operation, Deadline deadline, Supplier<T> call, boolean mutating) {
     RunningCall running = monitor.begin(operation, deadline);
     try {
-      return guarded(operation, call, mutating, running);
+      T result = guarded(operation, call, mutating, running);
+      running.count(CallOutcome.ofResult(result));
+      return result;
     } finally {
       monitor.end(running);
     }
@@ -95,11 +98,13 @@ public final class GuardedStorage implements StorageEngine {
     try {
       return call.get();
     } catch (StorageException e) {
+      running.count(CallOutcome.ofFailure(e));
       throw monitor.attribute(e);
     } catch (OutOfMemoryError e) {
       // Not a violation, because it affects the whole process.
       throw e;
     } catch (RuntimeException | Error e) {
+      running.count(CallOutcome.ofFailure(e));
       if (!running.wasCanceled()) {
         monitor.reportViolation("threw " + e + " in " + operation, e);
       }
@@ -164,7 +169,9 @@ public final class GuardedStorage implements StorageEngine {
         (result, failure) -> {
           monitor.end(running);
           Throwable cause = Stages.unwrap(failure);
-          if (cause == null && result != null) {
+          boolean hasResult = cause == null && result != null;
+          running.count(hasResult ? CallOutcome.ofResult(result) : CallOutcome.ofFailure(cause));
+          if (hasResult) {
             response.complete(result);
           } else if (cause instanceof StorageException allowed) {
             response.completeExceptionally(monitor.attribute(allowed));
@@ -204,10 +211,11 @@ public final class GuardedStorage implements StorageEngine {
   }
 
   /** Returns the response if {@code violation} is null; otherwise reports it and throws. */
-  private <T> T requireValid(T response, @Nullable String violation) {
+  private <T> T requireValid(String operation, T response, @Nullable String violation) {
     if (violation == null) {
       return response;
     }
+    monitor.counters().amend(operation, CallOutcome.ERROR);
     monitor.reportViolation(violation, null);
     throw monitor.attribute(new InternalException("the backend " + violation));
   }
@@ -266,28 +274,33 @@ public final class GuardedStorage implements StorageEngine {
   public CompletionStage<List<Entry>> read(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     return start("read", deadline, () -> storage.read(tables, keys, consistent, deadline), null)
-        .thenApply(entries -> requireValid(entries, validator.violation(keys, entries)));
+        .thenApply(entries -> requireValid("read", entries, validator.violation(keys, entries)));
   }
 
   @Override
   public CompletionStage<List<Entry>> readEach(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     return start("read", deadline, () -> storage.readEach(tables, keys, consistent, deadline), null)
-        .thenApply(entries -> requireValid(entries, validator.violation(keys, entries)));
+        .thenApply(entries -> requireValid("read", entries, validator.violation(keys, entries)));
   }
 
   @Override
   public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
     return start("range", deadline, () -> storage.range(request, deadline), null)
-        .thenApply(page -> requireValid(page, validator.violation(request, page)));
+        .thenApply(page -> requireValid("range", page, validator.violation(request, page)));
   }
 
   @Override
   public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
-    CompletionStage<CommitOutcome> commit =
-        start("commit", deadline, () -> storage.commit(batch, deadline), TIMED_OUT);
     Change first = batch.changes().get(0);
     TableId table = first.table();
+    boolean metadata = table.equals(SystemTables.STAMPS.id()) || GenericStore.owns(table);
+    CompletionStage<CommitOutcome> commit =
+        start(
+            metadata ? "metadata commit" : "commit",
+            deadline,
+            () -> storage.commit(batch, deadline),
+            TIMED_OUT);
     if (table.equals(SystemTables.STAMPS.id())
         && first.space() == SystemTables.NOTICES_SPACE
         && first.kind() == Change.Kind.PUT) {
@@ -301,7 +314,7 @@ public final class GuardedStorage implements StorageEngine {
                       ? outcome
                       : record(outcome));
     }
-    if (table.equals(SystemTables.STAMPS.id()) || GenericStore.owns(table)) {
+    if (metadata) {
       // A stamp or heartbeat can succeed on a full disk, which must not hide the clients' failures.
       return commit;
     }
@@ -334,7 +347,7 @@ public final class GuardedStorage implements StorageEngine {
       boolean valid = false;
       try {
         List<Entry> found = read("lock", deadline, held::entries);
-        entries = requireValid(found, validator.violation(keys, found));
+        entries = requireValid("lock", found, validator.violation(keys, found));
         valid = true;
       } finally {
         if (!valid) {

@@ -10,17 +10,21 @@ import org.jspecify.annotations.Nullable;
 final class RunningCall {
   private final String operation;
   private final Deadline deadline;
+  private final CallCounters counters;
   private final @Nullable Runnable onCancel;
   private @Nullable Thread thread;
   private boolean completed;
   private boolean canceled;
+  private boolean counted;
 
   /**
    * Creates a blocking or an asynchronous call.
    *
    * @param onCancel completes the caller's future; null if the call is blocking
    */
-  RunningCall(String operation, Deadline deadline, @Nullable Runnable onCancel) {
+  RunningCall(
+      String operation, Deadline deadline, CallCounters counters, @Nullable Runnable onCancel) {
+    this.counters = counters;
     this.operation = operation;
     this.deadline = deadline;
     this.onCancel = onCancel;
@@ -33,6 +37,14 @@ final class RunningCall {
   /** Returns whether the call was canceled, in which case it has already been reported. */
   synchronized boolean wasCanceled() {
     return canceled;
+  }
+
+  /** Counts the call, unless it has an outcome already. */
+  synchronized void count(CallOutcome outcome) {
+    if (!counted) {
+      counted = true;
+      counters.count(operation, outcome);
+    }
   }
 
   /** Marks the call as complete. A blocking call must do this on its own thread. */
@@ -61,6 +73,7 @@ final class RunningCall {
    */
   boolean timeOutIfLate(long lateNanos) {
     if (onCancel != null && deadline.remainingNanos() <= -lateNanos) {
+      count(CallOutcome.UNANSWERED);
       onCancel.run();
       return false;
     }
@@ -76,6 +89,7 @@ final class RunningCall {
         return false;
       }
       canceled = true;
+      count(CallOutcome.UNANSWERED);
       if (thread != null) {
         thread.interrupt();
       }

@@ -50,7 +50,7 @@ class ClockCheckTest {
               List.of(),
               new Servers.Activity(List.of(), Map.of(), 0, List.of(), List.of()));
       deployment.servers.put(
-          new ServerRegistry.Report("other", now, Map.of(), List.of(), details),
+          new ServerRegistry.Report("other", now, Map.of(), Map.of(), details),
           TestEngine.deadline());
       ClockCheck check = new ClockCheck(backends.clock(), deployment.servers);
       check.requirePlausible(now.plusSeconds(60));

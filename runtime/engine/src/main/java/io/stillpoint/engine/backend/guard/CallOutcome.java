@@ -1,0 +1,48 @@
+package io.stillpoint.engine.backend.guard;
+
+import io.stillpoint.api.error.InternalException;
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.CommitOutcome;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What the end of a call says about its backend. */
+public enum CallOutcome {
+  /** The backend did its job, which may be to refuse the request. */
+  ANSWERED,
+  /** The backend has a defect, or its data is damaged. */
+  ERROR,
+  /** The call failed as calls do in an outage. */
+  UNANSWERED;
+
+  /** A chain of causes may be circular. */
+  private static final int MAX_CAUSES = 10;
+
+  static CallOutcome ofResult(@Nullable Object result) {
+    return result instanceof CommitOutcome.Transient || result instanceof CommitOutcome.Unknown
+        ? UNANSWERED
+        : ANSWERED;
+  }
+
+  /** Classifies what a backend has thrown. Null stands for a missing or invalid response. */
+  public static CallOutcome ofFailure(@Nullable Throwable failure) {
+    if (failure instanceof TransientException
+        || failure instanceof OutcomeUnknownException
+        || failure instanceof OutOfMemoryError) {
+      return UNANSWERED;
+    } else if (failure instanceof StorageException && !(failure instanceof InternalException)) {
+      return ANSWERED;
+    }
+    // An outage stays an outage if a backend neglects to translate its driver's exception.
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+            .limit(MAX_CAUSES)
+            .anyMatch(cause -> cause instanceof IOException || cause instanceof TimeoutException)
+        ? UNANSWERED
+        : ERROR;
+  }
+}

@@ -1,0 +1,197 @@
+package io.stillpoint.plugins.lifecycle;
+
+import io.stillpoint.engine.admin.CallCounts;
+import io.stillpoint.engine.admin.CallCounts.Tally;
+import io.stillpoint.engine.admin.CallStatistics.Availability;
+import io.stillpoint.plugins.lifecycle.CallHistory.Sample;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * What the calls to one instance say about a new version of its backend. Each operation is judged
+ * by itself, so that busy ones cannot hide a rare one.
+ *
+ * <p>An error counts against the version unless the old version has as many. An unanswered call
+ * looks like an outage, so it counts only if the database has answered other servers meanwhile.
+ *
+ * @param evidence a sentence with figures, without its subject, which is the instance
+ */
+record ProbationVerdict(Kind kind, String evidence) {
+  /** Fewer failures are not a rate. */
+  private static final int MIN_FAILURES = 10;
+
+  /** A quarantine stops the calls after this many violations. */
+  private static final int MIN_ERRORS_IN_QUARANTINE = 5;
+
+  /** A healthy database leaves a few calls unanswered too. */
+  private static final double MIN_UNANSWERED_SHARE = 0.01;
+
+  /** An instance with this share does not work, whatever it did before the update. */
+  private static final double OUTAGE_SHARE = 0.5;
+
+  /** The samples until a peer's call is known here: its heartbeat, and then this server's. */
+  private static final int REPORT_DELAY = 7;
+
+  /** The samples that must agree, so that no single burst or late report decides. */
+  private static final int MIN_SAMPLES = 3;
+
+  /** The samples for which a failure leaves doubt. */
+  private static final int DOUBT = 15;
+
+  /** From best to worst. */
+  enum Kind {
+    WORKING,
+    UNCLEAR,
+    FAILING
+  }
+
+  /** Judges the calls since an update against those {@code before} it. A pure function. */
+  static ProbationVerdict of(CallCounts before, CallHistory history) {
+    // Whatever failed before the backend noticed an outage belongs to that outage.
+    CallHistory connected = history.afterLast(sample -> sample.availability() == Availability.DOWN);
+    return anyOperation(connected, operation -> errors(operation, before, connected))
+        .or(() -> anyOperation(connected, operation -> unanswered(operation, before, connected)))
+        .or(() -> quarantine(before, connected))
+        .map(evidence -> new ProbationVerdict(Kind.FAILING, evidence))
+        .or(
+            () ->
+                doubt(before, history)
+                    .map(evidence -> new ProbationVerdict(Kind.UNCLEAR, evidence)))
+        .orElseGet(() -> working(connected.own().total()));
+  }
+
+  private static ProbationVerdict working(Tally all) {
+    return new ProbationVerdict(
+        Kind.WORKING,
+        "failed " + new FailureRate(all.errors() + all.unanswered(), all.calls()) + ".");
+  }
+
+  private static Optional<String> anyOperation(
+      CallHistory history, Function<String, Optional<String>> rule) {
+    return history.own().byOperation().keySet().stream()
+        .sorted()
+        .map(rule)
+        .flatMap(Optional::stream)
+        .findFirst();
+  }
+
+  private static Optional<String> errors(String operation, CallCounts before, CallHistory history) {
+    CallHistory failing = history.fromFirst(sample -> sample.own().of(operation).errors() > 0);
+    // The latest errors wait until the other servers could have reported the same.
+    Rates rates =
+        Rates.of(
+            counts -> FailureRate.ofErrors(counts.of(operation)),
+            failing.withoutLast(REPORT_DELAY).own(),
+            before,
+            failing.others());
+    return rates.describeIf(
+        rates.own().failures() >= MIN_FAILURES && rates.standsOut(), "had errors in " + operation);
+  }
+
+  private static Optional<String> quarantine(CallCounts before, CallHistory history) {
+    CallHistory failing = history.fromFirst(sample -> sample.own().total().errors() > 0);
+    CallHistory settled = failing.withoutLast(REPORT_DELAY);
+    Rates rates =
+        Rates.of(
+            counts -> FailureRate.ofErrors(counts.total()),
+            settled.own(),
+            before,
+            failing.others());
+    return rates.describeIf(
+        settled.includes(Availability.QUARANTINED)
+            && rates.own().failures() >= MIN_ERRORS_IN_QUARANTINE
+            && rates.standsOut(),
+        "violated the storage contract repeatedly");
+  }
+
+  private static Optional<String> unanswered(
+      String operation, CallCounts before, CallHistory history) {
+    FailureRate usual = FailureRate.ofUnanswered(before.total());
+    Predicate<Sample> failsElsewhere =
+        sample -> FailureRate.ofUnanswered(sample.others().total()).isWellAbove(usual);
+    Predicate<Sample> failsHere = sample -> sample.own().of(operation).unanswered() > 0;
+    CallHistory failing =
+        history
+            .afterLast(failsElsewhere)
+            .withoutLast(REPORT_DELAY)
+            .fromFirst(failsHere)
+            .throughLast(failsHere);
+    // The first reports describe the time before the failures.
+    CallHistory meanwhile = failing.withoutFirst(REPORT_DELAY);
+    Rates rates =
+        Rates.of(
+            counts -> FailureRate.ofUnanswered(counts.of(operation)),
+            failing.own(),
+            before,
+            meanwhile.others());
+    boolean persistent =
+        failing.count(failsHere) >= MIN_SAMPLES
+            && rates.own().failures() >= MIN_FAILURES
+            && rates.own().share() >= MIN_UNANSWERED_SHARE;
+    boolean othersWouldHaveNoticed =
+        meanwhile.count(sample -> sample.others().of(operation).calls() > 0) >= MIN_SAMPLES
+            && rates.others().calls() * rates.own().share() >= MIN_FAILURES;
+    return rates.describeIf(
+        persistent && othersWouldHaveNoticed && rates.standsOut(),
+        "timed out or was unavailable in " + operation);
+  }
+
+  private static Optional<String> doubt(CallCounts before, CallHistory history) {
+    if (history.last(1).includes(Availability.DOWN)) {
+      return Optional.of("is not serving.");
+    } else if (history.last(1).includes(Availability.QUARANTINED)) {
+      return Optional.of("has violated the storage contract repeatedly; see instance:quarantine.");
+    }
+    CallHistory recent = history.last(DOUBT);
+    return anyOperation(recent, operation -> recentFailures(operation, before, recent));
+  }
+
+  private static Optional<String> recentFailures(
+      String operation, CallCounts before, CallHistory recent) {
+    Rates errors =
+        Rates.of(
+            counts -> FailureRate.ofErrors(counts.of(operation)),
+            recent.own(),
+            before,
+            recent.others());
+    Rates unanswered =
+        Rates.of(
+            counts -> FailureRate.ofUnanswered(counts.of(operation)),
+            recent.own(),
+            before,
+            recent.others());
+    double tolerated =
+        unanswered.own().isWellAbove(unanswered.before()) ? MIN_UNANSWERED_SHARE : OUTAGE_SHARE;
+    return errors
+        .describeIf(errors.standsOut(), "had errors in " + operation)
+        .or(
+            () ->
+                unanswered.describeIf(
+                    unanswered.own().share() >= tolerated,
+                    "timed out or was unavailable in " + operation));
+  }
+
+  /** The new version's rate of one kind of failure, and the two that it is compared with. */
+  private record Rates(FailureRate own, FailureRate before, FailureRate others) {
+    static Rates of(
+        Function<CallCounts, FailureRate> rate,
+        CallCounts own,
+        CallCounts before,
+        CallCounts others) {
+      return new Rates(rate.apply(own), rate.apply(before), rate.apply(others));
+    }
+
+    boolean standsOut() {
+      return own.isWellAbove(before) && own.isWellAbove(others);
+    }
+
+    Optional<String> describeIf(boolean found, String finding) {
+      return found
+          ? Optional.of(
+              "%s: %s, against %s before the update and %s on other servers."
+                  .formatted(finding, own, before, others))
+          : Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.stillpoint.plugins.lifecycle;
+
+import io.stillpoint.engine.admin.CallCounts;
+import io.stillpoint.engine.admin.CallStatistics;
+import io.stillpoint.engine.admin.PluginStanding;
+import io.stillpoint.plugins.jar.ProbationState;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Watches the instances of one new version, and adds up the time in which all of them have worked.
+ * One thread at a time observes, and any may read the standing.
+ */
+final class VersionWatch {
+  /** What one observation counts for, even if a pause of the server has delayed it. */
+  static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  static final PluginStanding UNOBSERVED =
+      new PluginStanding.OnProbation(Duration.ZERO, "Nothing was observed yet.");
+  static final PluginStanding NO_INSTANCE =
+      new PluginStanding.NotRun("No instance of the bundle serves on this server.");
+
+  /** The observations that a failed check is taken to hold for. */
+  private static final int CHECK_PAUSE = 10;
+
+  private final String bundle;
+  private final ProbationState update;
+  private final CallStatistics statistics;
+  private final Function<String, Optional<String>> check;
+  private final Map<String, InstanceWatch> instances = new TreeMap<>();
+
+  private Duration served = Duration.ZERO;
+  private Optional<String> checkFailure = Optional.empty();
+  private int observationsUntilCheck;
+  private volatile PluginStanding standing;
+
+  /**
+   * Begins to watch.
+   *
+   * @param before the old version's recent calls, for each instance that is expected to serve
+   * @param check returns why an instance fails the compatibility check
+   */
+  VersionWatch(
+      String bundle,
+      ProbationState update,
+      Map<String, CallCounts> before,
+      CallStatistics statistics,
+      Function<String, Optional<String>> check) {
+    this.bundle = bundle;
+    this.update = update;
+    this.statistics = statistics;
+    this.check = check;
+    before.forEach(
+        (name, calls) -> instances.put(name, new InstanceWatch(statistics, name, calls)));
+    standing = instances.isEmpty() ? NO_INSTANCE : UNOBSERVED;
+  }
+
+  PluginStanding standing() {
+    return standing;
+  }
+
+  /**
+   * Observes those of the bundle's instances that have ever served, and returns the new standing.
+   */
+  PluginStanding observe(Collection<String> existing, Duration canaryTime) {
+    instances.keySet().retainAll(existing);
+    for (String name : existing) {
+      if (statistics.read(name).availability() != CallStatistics.Availability.DOWN) {
+        instances.putIfAbsent(name, new InstanceWatch(statistics, name, CallCounts.NONE));
+      }
+    }
+    standing = instances.isEmpty() ? NO_INSTANCE : judge(canaryTime);
+    return standing;
+  }
+
+  private PluginStanding judge(Duration canaryTime) {
+    TreeMap<ProbationVerdict.Kind, String> evidence = new TreeMap<>();
+    instances.forEach(
+        (name, watch) -> {
+          ProbationVerdict verdict = watch.observe(bundle, update.version());
+          evidence.merge(
+              verdict.kind(),
+              "'" + name + "' " + verdict.evidence(),
+              (first, second) -> first + " " + second);
+        });
+    Map.Entry<ProbationVerdict.Kind, String> worst = evidence.lastEntry();
+    return switch (worst.getKey()) {
+      case FAILING -> new PluginStanding.Failed(worst.getValue(), update.reversible());
+      case UNCLEAR -> uncounted(worst.getValue());
+      case WORKING -> count(worst.getValue(), canaryTime);
+    };
+  }
+
+  private PluginStanding count(String evidence, Duration canaryTime) {
+    Duration next = served.plus(INTERVAL);
+    // An idle version has no failures either, so it earns the last second by passing the check.
+    if (served.compareTo(canaryTime) < 0 && next.compareTo(canaryTime) >= 0) {
+      checkIfDue();
+      if (checkFailure.isPresent()) {
+        return uncounted(checkFailure.get());
+      }
+    }
+    served = next;
+    return new PluginStanding.OnProbation(served, evidence);
+  }
+
+  private void checkIfDue() {
+    if (checkFailure.isEmpty() || --observationsUntilCheck == 0) {
+      checkFailure = instances.keySet().stream().map(check).flatMap(Optional::stream).findFirst();
+      observationsUntilCheck = CHECK_PAUSE;
+    }
+  }
+
+  private PluginStanding uncounted(String evidence) {
+    return new PluginStanding.OnProbation(served, "The time does not count, because " + evidence);
+  }
+}
