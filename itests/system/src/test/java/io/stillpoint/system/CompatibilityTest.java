@@ -37,9 +37,14 @@ class CompatibilityTest {
         CompatibilityTable.read(Files.readAllLines(ROOT.resolve("docs/backends/compatibility.md")));
     for (ContractResult each : observed) {
       assertEquals(
-          each.outcome(),
-          table.outcome(each.backend(), each.contract()),
+          ignoringLoad(each.outcome()),
+          ignoringLoad(table.outcome(each.backend(), each.contract())),
           each + "; see docs/backends/compatibility.md for how to regenerate the table");
     }
+  }
+
+  /** Whether a contract gets enough work done depends on the machine, and on the kind of build. */
+  private static ContractResult.Outcome ignoringLoad(ContractResult.Outcome outcome) {
+    return outcome == ContractResult.Outcome.INCONCLUSIVE ? ContractResult.Outcome.PASSED : outcome;
   }
 }

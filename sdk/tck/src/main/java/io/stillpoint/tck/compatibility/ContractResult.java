@@ -23,6 +23,8 @@ public record ContractResult(String backend, String contract, Outcome outcome) {
     /** No test ran, or all were skipped. */
     NOT_RUN("not run"),
     PASSED("passed"),
+    /** No test failed, but one did too little work for a verdict. */
+    INCONCLUSIVE("inconclusive"),
     FAILED("FAILED");
 
     private final String text;

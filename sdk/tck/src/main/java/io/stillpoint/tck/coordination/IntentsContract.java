@@ -9,13 +9,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Intent;
 import io.stillpoint.api.coordination.Intents;
 import io.stillpoint.tck.harness.Contracts;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CyclicBarrier;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -80,31 +74,18 @@ public abstract class IntentsContract extends CoordinationContractTest {
   @Tag(Contracts.CENTRAL)
   void letsOneConcurrentBeginWin() throws Exception {
     int callers = 8;
-    CyclicBarrier barrier = new CyclicBarrier(callers);
-    ExecutorService pool = Executors.newFixedThreadPool(callers);
-    int created = 0;
-    int busy = 0;
-    try {
-      List<Future<Intents.BeginResult>> futures = new ArrayList<>();
-      for (int c = 0; c < callers; c++) {
-        String key = "k" + c;
-        futures.add(
-            pool.submit(
-                () -> {
-                  barrier.await(30, TimeUnit.SECONDS);
-                  return begin(key, "one scope");
-                }));
-      }
-      for (Future<Intents.BeginResult> future : futures) {
-        Intents.BeginResult result = future.get(30, TimeUnit.SECONDS);
-        created += result instanceof Intents.BeginResult.Created ? 1 : 0;
-        busy += result instanceof Intents.BeginResult.Busy ? 1 : 0;
-      }
-    } finally {
-      pool.shutdownNow();
-    }
-    assertEquals(1, created);
-    assertEquals(callers - 1, busy);
-    assertEquals(1, intents().active(defaultDeadline()).size());
+    repeat(
+        10,
+        round -> {
+          List<Intents.BeginResult> results =
+              race(
+                  "begins", callers, caller -> () -> begin(round + "-" + caller, "scope " + round));
+          assertEquals(
+              1, results.stream().filter(Intents.BeginResult.Created.class::isInstance).count());
+          assertEquals(
+              callers - 1,
+              results.stream().filter(Intents.BeginResult.Busy.class::isInstance).count());
+          assertEquals(round + 1, intents().active(defaultDeadline()).size());
+        });
   }
 }

@@ -13,7 +13,6 @@ import io.stillpoint.api.coordination.JobQueue.Claim;
 import io.stillpoint.api.coordination.JobQueue.ClaimStatus;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.tck.harness.Contracts;
-import io.stillpoint.tck.harness.Race;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -195,7 +194,8 @@ public abstract class JobQueueContract extends CoordinationContractTest {
     List<Boolean> foundQueueEmpty;
     do {
       claimedBefore = claims.size();
-      foundQueueEmpty = Race.run(WORKERS, worker -> () -> work("w" + worker, claims, completions));
+      foundQueueEmpty =
+          race("workers", WORKERS, worker -> () -> work("w" + worker, claims, completions));
     } while (foundQueueEmpty.contains(false) && claims.size() > claimedBefore);
     require(
         "COORD-5/claimed-once",
@@ -231,12 +231,14 @@ public abstract class JobQueueContract extends CoordinationContractTest {
     addJob("a");
     long start = System.nanoTime();
     FencingToken first = requireClaim("a", LEASE).token();
+    Optional<Claim> early = claim("b", ONE_HOUR);
     require(
         "COORD-5/lease",
         "a job is not claimed before its lease has ended",
-        claim("b", ONE_HOUR).isEmpty() || elapsedSince(start).compareTo(LEASE) >= 0,
+        early.isEmpty() || elapsedSince(start).compareTo(LEASE) >= 0,
         () -> "claimed after " + elapsedSince(start).toMillis() + " ms");
-    Claim second = claimWithin("b", LEASE.multipliedBy(10));
+    work().count("claims during a lease", early.isEmpty());
+    Claim second = early.orElseGet(() -> claimWithin("b", LEASE.multipliedBy(10)));
     Duration waited = elapsedSince(start);
     require(
         "COORD-5/lease",
@@ -274,7 +276,9 @@ public abstract class JobQueueContract extends CoordinationContractTest {
     assertEquals(
         ClaimStatus.HELD, jobs().checkpoint(token, text("half"), ONE_HOUR, defaultDeadline()));
     Deadline firstLeaseEnded = Deadline.after(LEASE.plus(CLOCK_TOLERANCE));
-    while (!firstLeaseEnded.hasPassed()) {
+    boolean afterFirstLease = false;
+    while (!afterFirstLease) {
+      afterFirstLease = firstLeaseEnded.hasPassed();
       require(
           "COORD-5/lease-renewed",
           "a checkpoint renews the lease",

@@ -8,17 +8,8 @@ import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.tck.harness.Contracts;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CyclicBarrier;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -86,49 +77,29 @@ public abstract class KeyValueContract extends CoordinationContractTest {
 
   @Test
   void letsOneWriterWinEachRound() throws Exception {
-    int writers = 8;
-    int rounds = 20;
-    VersionedRow row = keyValues().create("c", "k", text("0"), defaultDeadline());
-    AtomicInteger wins = new AtomicInteger();
-    AtomicInteger losses = new AtomicInteger();
-    ConcurrentLinkedQueue<Long> accepted = new ConcurrentLinkedQueue<>();
-    CyclicBarrier barrier = new CyclicBarrier(writers);
-    ExecutorService pool = Executors.newFixedThreadPool(writers);
+    keyValues().create("c", "k", text("0"), defaultDeadline());
+    repeat(
+        20,
+        round -> {
+          long read = keyValues().get("c", "k", defaultDeadline()).orElseThrow().revision();
+          List<VersionedRow> accepted =
+              race("updates", 8, writer -> () -> tryUpdate(read)).stream()
+                  .flatMap(Optional::stream)
+                  .toList();
+          assertEquals(1, accepted.size(), "of concurrent updates of one revision, one wins");
+          assertTrue(accepted.get(0).revision() > read, "no revision is recorded twice");
+          assertEquals(
+              accepted.get(0).revision(),
+              keyValues().get("c", "k", defaultDeadline()).orElseThrow().revision());
+        });
+  }
+
+  private Optional<VersionedRow> tryUpdate(long revision) {
     try {
-      List<Future<?>> futures = new ArrayList<>();
-      for (int w = 0; w < writers; w++) {
-        futures.add(
-            pool.submit(
-                () -> {
-                  for (int round = 0; round < rounds; round++) {
-                    long read =
-                        keyValues().get("c", "k", defaultDeadline()).orElseThrow().revision();
-                    barrier.await(30, TimeUnit.SECONDS);
-                    try {
-                      accepted.add(
-                          keyValues()
-                              .update("c", "k", read, text("x"), defaultDeadline())
-                              .revision());
-                      wins.incrementAndGet();
-                    } catch (StaleRevisionException e) {
-                      losses.incrementAndGet();
-                    }
-                    barrier.await(30, TimeUnit.SECONDS);
-                  }
-                  return null;
-                }));
-      }
-      for (Future<?> future : futures) {
-        future.get(60, TimeUnit.SECONDS);
-      }
-    } finally {
-      pool.shutdownNow();
+      return Optional.of(keyValues().update("c", "k", revision, text("x"), defaultDeadline()));
+    } catch (StaleRevisionException e) {
+      return Optional.empty();
     }
-    assertEquals(rounds, wins.get());
-    assertEquals(rounds * (writers - 1), losses.get());
-    Set<Long> distinct = new HashSet<>(accepted);
-    assertEquals(rounds, distinct.size(), "no revision is recorded twice");
-    assertTrue(distinct.stream().allMatch(revision -> revision > row.revision()));
   }
 
   private static void assertStale(long current, Runnable call) {

@@ -9,7 +9,6 @@ import io.stillpoint.api.coordination.NewPublication;
 import io.stillpoint.api.coordination.Ownership;
 import io.stillpoint.api.coordination.Ownership.RecordResult;
 import io.stillpoint.api.coordination.Publications.PublishResult;
-import io.stillpoint.tck.harness.Race;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,12 +62,19 @@ public abstract class OwnershipContract extends CoordinationContractTest {
 
   @Test
   void letsOneConcurrentTakeoverWin() throws Exception {
-    FencingToken first = acquire("r", "x");
+    repeat(10, round -> raceTakeovers("r" + round));
+  }
+
+  private void raceTakeovers(String resource) throws Exception {
+    FencingToken first = acquire(resource, "x");
     List<Ownership.AcquireResult> results =
-        Race.run(CONTENDERS, i -> () -> ownership().takeOver(first, "y" + i, defaultDeadline()));
+        race(
+            "takeovers",
+            CONTENDERS,
+            i -> () -> ownership().takeOver(first, "y" + i, defaultDeadline()));
     long won = results.stream().filter(Ownership.AcquireResult.Won.class::isInstance).count();
     requireEqual("COORD-4/one-wins", "exactly one concurrent takeover wins", 1L, won);
-    FencingToken current = ownership().current("r", defaultDeadline()).orElseThrow();
+    FencingToken current = ownership().current(resource, defaultDeadline()).orElseThrow();
     assertEquals(2, current.generation());
     require(
         "COORD-4/one-wins",
@@ -161,26 +167,28 @@ public abstract class OwnershipContract extends CoordinationContractTest {
    */
   @Test
   void recordsNoStaleActionAfterTakeover() throws Exception {
-    for (int round = 0; round < 20; round++) {
-      FencingToken first = acquire("r" + round, "x");
-      List<Callable<List<Ownership.Action>>> callers = new ArrayList<>();
-      callers.add(
-          () -> {
-            for (int i = 0; record(first, "a" + i) == RecordResult.RECORDED; i++) {
-              if (i == 100_000) {
-                throw new AssertionError("never fenced");
-              }
-            }
-            return null;
-          });
-      callers.add(() -> actions(takeOver(first, "y")));
-      List<Ownership.Action> atTakeover = Race.run(callers).get(1);
-      requireEqual(
-          "COORD-4/no-stale-action",
-          "no action of the former owner is recorded after the takeover",
-          atTakeover,
-          actions(first));
-    }
+    repeat(
+        20,
+        round -> {
+          FencingToken first = acquire("r" + round, "x");
+          List<Callable<List<Ownership.Action>>> callers = new ArrayList<>();
+          callers.add(
+              () -> {
+                for (int i = 0; record(first, "a" + i) == RecordResult.RECORDED; i++) {
+                  if (i == 100_000) {
+                    throw new AssertionError("never fenced");
+                  }
+                }
+                return null;
+              });
+          callers.add(() -> actions(takeOver(first, "y")));
+          List<Ownership.Action> atTakeover = race("actions and a takeover", callers).get(1);
+          requireEqual(
+              "COORD-4/no-stale-action",
+              "no action of the former owner is recorded after the takeover",
+              atTakeover,
+              actions(first));
+        });
   }
 
   @Test

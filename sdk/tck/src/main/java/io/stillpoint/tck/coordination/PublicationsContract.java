@@ -16,7 +16,6 @@ import io.stillpoint.api.coordination.Publications.PublishResult;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.tck.harness.Contracts;
-import io.stillpoint.tck.harness.Race;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -209,8 +208,13 @@ public abstract class PublicationsContract extends CoordinationContractTest {
 
   @Test
   void letsOneConcurrentPublisherWin() throws Exception {
-    List<PublishResult> same = Race.run(PUBLISHERS, i -> () -> publish("p", "d", List.of(), 20));
-    Publication publication = publications().find("p", defaultDeadline()).orElseThrow();
+    repeat(3, round -> racePublishers("p" + round, "r" + round));
+  }
+
+  private void racePublishers(String agreed, String contested) throws Exception {
+    List<PublishResult> same =
+        race("equal publications", PUBLISHERS, i -> () -> publish(agreed, "d", List.of(), 20));
+    Publication publication = publications().find(agreed, defaultDeadline()).orElseThrow();
     requireEqual(
         "COORD-2/one-creates",
         "one concurrent publisher of the same content creates it and the others find it",
@@ -224,7 +228,10 @@ public abstract class PublicationsContract extends CoordinationContractTest {
         20,
         publications().parts(publication.id(), defaultDeadline()).size());
     List<PublishResult> different =
-        Race.run(PUBLISHERS, i -> () -> publish("r", "d" + i, List.of(), 20));
+        race(
+            "different publications",
+            PUBLISHERS,
+            i -> () -> publish(contested, "d" + i, List.of(), 20));
     requireEqual(
         "COORD-2/one-wins",
         "one concurrent publisher of different content wins and the others conflict",
@@ -241,30 +248,31 @@ public abstract class PublicationsContract extends CoordinationContractTest {
   @Test
   @Tag(Contracts.CENTRAL)
   void neverPublishesAfterSourceChanged() throws Exception {
-    VersionedRow row = source("a");
-    for (int round = 0; round < backendUnderTest().repetitions(40); round++) {
-      String name = "p" + round;
-      VersionedRow read = row;
-      List<Callable<Boolean>> callers = new ArrayList<>();
-      callers.add(
-          () ->
-              publish(name, "d", List.of(pin(read)), Publications.MAX_PARTS)
-                  instanceof PublishResult.Created);
-      callers.add(
-          () -> {
-            keyValues().update("source", "a", read.revision(), text("x"), defaultDeadline());
-            return publications().find(name, defaultDeadline()).isPresent();
-          });
-      List<Boolean> results = Race.run(callers);
-      boolean created = results.get(0);
-      boolean seenAfterTheChange = results.get(1);
-      require(
-          "COORD-2/superseded",
-          "no publication appears after its source has changed",
-          !created || seenAfterTheChange,
-          () -> name + " appeared after the change of its source was acknowledged");
-      row = keyValues().get("source", "a", defaultDeadline()).orElseThrow();
-    }
+    source("a");
+    repeat(
+        40,
+        round -> {
+          String name = "p" + round;
+          VersionedRow read = keyValues().get("source", "a", defaultDeadline()).orElseThrow();
+          List<Callable<Boolean>> callers = new ArrayList<>();
+          callers.add(
+              () ->
+                  publish(name, "d", List.of(pin(read)), Publications.MAX_PARTS)
+                      instanceof PublishResult.Created);
+          callers.add(
+              () -> {
+                keyValues().update("source", "a", read.revision(), text("x"), defaultDeadline());
+                return publications().find(name, defaultDeadline()).isPresent();
+              });
+          List<Boolean> results = race("a publication and a change of its source", callers);
+          boolean created = results.get(0);
+          boolean seenAfterTheChange = results.get(1);
+          require(
+              "COORD-2/superseded",
+              "no publication appears after its source has changed",
+              !created || seenAfterTheChange,
+              () -> name + " appeared after the change of its source was acknowledged");
+        });
   }
 
   /**
@@ -300,7 +308,7 @@ public abstract class PublicationsContract extends CoordinationContractTest {
           } while (published.getCount() > 0);
           return nanos;
         });
-    List<Long> nanos = new ArrayList<>(Race.run(callers).get(1));
+    List<Long> nanos = new ArrayList<>(race("publications and unrelated writes", callers).get(1));
     Collections.sort(nanos);
     Duration median = Duration.ofNanos(nanos.get(nanos.size() / 2));
     if (usesGenericStore() && median.compareTo(MAX_MEDIAN_LATENCY) > 0) {

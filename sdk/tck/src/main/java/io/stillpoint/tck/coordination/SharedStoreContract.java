@@ -24,7 +24,6 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.Contracts;
-import io.stillpoint.tck.harness.Race;
 import io.stillpoint.tck.harness.TwoProcesses;
 import java.time.Duration;
 import java.util.Collections;
@@ -113,6 +112,7 @@ public abstract class SharedStoreContract extends CoordinationContractTest {
     keyValues().create("c", "counter", text("0"), defaultDeadline());
     String epoch = coordinationStore().epoch(defaultDeadline()).toString();
     TwoProcesses.requireNoLostUpdate(
+        work(),
         "COORD-1/other-process",
         instance(),
         backendUnderTest().opener(),
@@ -236,6 +236,7 @@ public abstract class SharedStoreContract extends CoordinationContractTest {
             POLL_INTERVAL,
             () -> {
               boolean claimed = other.claim("q", "y", ONE_HOUR, defaultDeadline()).isPresent();
+              work().count("claims during a lease", !claimed);
               require(
                   "COORD-5/shared-lease",
                   "a lease excludes the other instance",
@@ -279,6 +280,7 @@ public abstract class SharedStoreContract extends CoordinationContractTest {
   void letsOneInstanceWinEachRace() throws Exception {
     repeatFor(
         Duration.ofSeconds(15),
+        30,
         round -> {
           String name = "n" + round;
           Bytes value = text(name);
@@ -324,7 +326,8 @@ public abstract class SharedStoreContract extends CoordinationContractTest {
 
   private void requireOneWinner(String call, Predicate<CoordinationStore> wins) throws Exception {
     List<CoordinationStore> stores = List.of(coordinationStore(), second());
-    List<Boolean> results = Race.run(CALLERS, caller -> () -> wins.test(stores.get(caller % 2)));
+    List<Boolean> results =
+        race("calls of " + call, CALLERS, caller -> () -> wins.test(stores.get(caller % 2)));
     requireEqual(
         "COORD-1/one-winner",
         "of concurrent calls of " + call + " through two instances, one wins",
@@ -338,7 +341,8 @@ public abstract class SharedStoreContract extends CoordinationContractTest {
     String name = "from " + source.key();
     List<PinnedRevision> pinned = List.of(new PinnedRevision("c", source.key(), source.revision()));
     List<Boolean> results =
-        Race.run(
+        race(
+            "a publication and a change of its source",
             List.of(
                 () ->
                     publish(second, name, pinned, Optional.empty())

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.Test;
 @Tag("COORD-1")
 @Tag(Contracts.FULL)
 public abstract class StoreFastPathContract extends CoordinationContractTest {
+  private static final int WRITES = 1_000;
+
   private final Random random = new Random(seed());
   private final Set<Subject> acknowledged = ConcurrentHashMap.newKeySet();
 
@@ -38,6 +40,7 @@ public abstract class StoreFastPathContract extends CoordinationContractTest {
     try (Chase chase = newChase()) {
       repeatFor(
           Duration.ofSeconds(10),
+          WRITES,
           round -> {
             List<Subject> subjects =
                 IntStream.range(0, Chase.length(round))

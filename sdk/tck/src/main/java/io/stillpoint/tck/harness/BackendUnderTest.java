@@ -62,7 +62,7 @@ public interface BackendUnderTest extends AutoCloseable {
 
   /**
    * Returns how often a test repeats a sequence of commits. A backend with slow commits may lower
-   * the number.
+   * the number. Below a fifth, the races are inconclusive.
    */
   default int repetitions(int usual) {
     return usual;

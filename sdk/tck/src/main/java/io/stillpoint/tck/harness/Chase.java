@@ -27,17 +27,26 @@ import java.util.function.Consumer;
 public final class Chase implements AutoCloseable {
   private static final int VISITORS = 3;
   private static final double MIN_PAUSE_NANOS = 100_000;
-  private static final double MAX_PAUSE_NANOS = 10_000_000;
+  private static final double USUAL_MAX_PAUSE_NANOS = 10_000_000;
+  private static final double MAX_PAUSE_NANOS = 200_000_000;
 
   /** The threads that run the backend's code. */
   private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean closed = new AtomicBoolean();
 
+  private final Work work;
+
+  /** The duration of the fastest write so far, or 0 before the first. */
+  private volatile long fastestWriteNanos;
+
   /** Starts to pause threads, if the JDK can. */
-  Chase() {
+  Chase(Work work) {
+    this.work = work;
     if (Observers.CAN_SUSPEND) {
       Threads.start("stillpoint-tck-pauses", this::pauseUntilClosed);
+    } else {
+      work.addShortfall("no races with paused threads, which need JDK 17 to 19");
     }
   }
 
@@ -52,7 +61,8 @@ public final class Chase implements AutoCloseable {
   }
 
   /**
-   * Visits every subject, and overtakes some of the visits.
+   * Visits every subject, and overtakes some of the visits. A write counts as {@link Work} if it
+   * begins during the first visit of its subject.
    *
    * @param visit called once for each subject, and repeated while that subject is being overtaken
    * @param overtake called at most once for each subject, by one thread
@@ -78,7 +88,7 @@ public final class Chase implements AutoCloseable {
   }
 
   /** The progress of one run. A position is an index into the subjects. */
-  private static final class Course<T> {
+  private final class Course<T> {
     private static final int NOWHERE = -1;
 
     private final List<T> subjects;
@@ -86,6 +96,7 @@ public final class Chase implements AutoCloseable {
     private final AtomicIntegerArray visitorPositions = new AtomicIntegerArray(VISITORS);
     private final CountDownLatch visiting = new CountDownLatch(VISITORS);
     private final Set<Integer> overtaken = new TreeSet<>();
+    private final Set<Integer> inFirstVisit = ConcurrentHashMap.newKeySet();
     private volatile int writerPosition = NOWHERE;
 
     Course(List<T> subjects) {
@@ -97,6 +108,7 @@ public final class Chase implements AutoCloseable {
         for (int position = nextPosition.getAndIncrement();
             position < subjects.size();
             position = nextPosition.getAndIncrement()) {
+          inFirstVisit.add(position);
           visitorPositions.set(visitor, position);
           do {
             try {
@@ -104,11 +116,22 @@ public final class Chase implements AutoCloseable {
             } catch (TransientException e) {
               // A backend may give up on a call that collides with a write.
             }
+            inFirstVisit.remove(position);
           } while (writerPosition == position);
         }
       } finally {
         visiting.countDown();
       }
+    }
+
+    private void overtakeAt(int position, Consumer<T> overtake) {
+      writerPosition = position;
+      work.count("writes that met a call in progress", inFirstVisit.contains(position));
+      long start = System.nanoTime();
+      overtake.accept(subjects.get(position));
+      long nanos = System.nanoTime() - start;
+      writerPosition = NOWHERE;
+      fastestWriteNanos = fastestWriteNanos == 0 ? nanos : Math.min(fastestWriteNanos, nanos);
     }
 
     void overtakeVisitors(Consumer<T> overtake) {
@@ -117,9 +140,7 @@ public final class Chase implements AutoCloseable {
           for (int visitor = 0; visitor < VISITORS; visitor++) {
             int position = visitorPositions.get(visitor);
             if (overtaken.add(position)) {
-              writerPosition = position;
-              overtake.accept(subjects.get(position));
-              writerPosition = NOWHERE;
+              overtakeAt(position, overtake);
             }
           }
           // Waking up also preempts a visitor at an arbitrary point.
@@ -138,12 +159,17 @@ public final class Chase implements AutoCloseable {
       List<Thread> running =
           threads.stream().filter(thread -> thread.getState() == Thread.State.RUNNABLE).toList();
       if (!running.isEmpty()) {
-        // Each order of magnitude is equally likely, because the duration of a write is unknown.
+        // Each order of magnitude is equally likely, because the duration of a write varies.
         double nanos =
-            Math.exp(random.nextDouble(Math.log(MIN_PAUSE_NANOS), Math.log(MAX_PAUSE_NANOS)));
+            Math.exp(random.nextDouble(Math.log(MIN_PAUSE_NANOS), Math.log(longestPauseNanos())));
         Observers.suspend(running.get(random.nextInt(running.size())), (long) nanos);
       }
     }
+  }
+
+  /** A whole write must fit into some pauses, also if the database is slow or far away. */
+  private double longestPauseNanos() {
+    return Math.min(MAX_PAUSE_NANOS, Math.max(USUAL_MAX_PAUSE_NANOS, 4.0 * fastestWriteNanos));
   }
 
   /** Stops pausing threads. A current pause ends by itself. */

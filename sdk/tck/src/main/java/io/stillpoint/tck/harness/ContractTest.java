@@ -31,6 +31,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
@@ -49,6 +51,7 @@ public abstract class ContractTest {
   protected static final String ACCOUNT = "000000000000";
 
   private final List<String> unobserved = new ArrayList<>();
+  private final Work work = new Work();
   private BackendUnderTest backend;
   private BackendUnderTest.Instance instance;
   private BackendUnderTest.@Nullable Instance second;
@@ -106,6 +109,9 @@ public abstract class ContractTest {
         backend.close();
       }
     }
+    // A busy run asks for too little work, so only its report says which tests lack some.
+    Assumptions.assumeTrue(
+        Contracts.isBusy() || shortfalls().isEmpty(), () -> "inconclusive: " + shortfalls());
   }
 
   protected final BackendUnderTest.Instance instance() {
@@ -200,61 +206,59 @@ public abstract class ContractTest {
     return List.copyOf(unobserved);
   }
 
-  /**
-   * Repeats a race until a miss is improbable: 300 rounds miss a defect that shows in one of 20
-   * less than once in a million runs. A fast backend has narrower gaps, so it goes on for two
-   * seconds. A slow one stops after a minute, which the report notes.
-   */
-  protected final void repeat(int usual, Round round) throws Exception {
-    int rounds = rounds(usual);
-    Deadline end = Deadline.after(Duration.ofSeconds(Contracts.isSample() ? 0 : 2));
-    Deadline limit = Deadline.after(Duration.ofMinutes(1));
-    for (int i = 0; i < rounds || (!end.hasPassed() && i < 20 * rounds); i++) {
-      if (limit.hasPassed()) {
-        noteUnobserved(
-            "more than " + i + " of " + rounds + " rounds of a race, which took a minute");
-        return;
-      }
-      round.run(i);
-    }
+  /** Returns the counter of this test's work. */
+  protected final Work work() {
+    return work;
+  }
+
+  /** Describes the work that the finished test lacks. Unless this is empty, it is inconclusive. */
+  public final List<String> shortfalls() {
+    return work.shortfalls();
   }
 
   /**
-   * Repeats a race for a {@linkplain Contracts#timeBox time}, so that a slow backend gets fewer
-   * rounds. Its calls leave wider gaps, which fewer rounds find.
+   * Repeats a round until each unit of {@link Work} that it counts has happened the usual number of
+   * times. A miss is then improbable: 300 races miss a defect that shows in one of 20 less than
+   * once in a million runs.
    */
-  protected final void repeatFor(Duration usual, Round round) throws Exception {
-    // The first round may open an instance and load classes, so it does not count.
-    round.run(0);
-    Deadline end = Contracts.timeBox(usual);
-    for (int number = 1; !end.hasPassed(); number++) {
-      round.run(number);
-    }
+  protected final void repeat(int usual, Round round) throws Exception {
+    work.repeat(new Work.Goal(usual, rounds(usual)), round);
+  }
+
+  /**
+   * Like {@link #repeat}, for work that takes long. A fast backend, whose gaps are narrower, goes
+   * on for the given time. A {@linkplain Contracts#isBusy busy} run stops after a second.
+   */
+  protected final void repeatFor(Duration minimum, int usual, Round round) throws Exception {
+    work.repeatFor(minimum, new Work.Goal(usual, rounds(usual)), round);
+  }
+
+  /**
+   * Runs a {@link Race}, which counts as work if two of its calls were in progress at once.
+   *
+   * @param calls completes "races of"
+   */
+  protected final <T> List<T> race(String calls, List<Callable<T>> callers) throws Exception {
+    return race(calls, callers.size(), callers::get);
+  }
+
+  /** Like {@link #race(String, List)}, and creates each caller from its index. */
+  protected final <T> List<T> race(String calls, int callers, IntFunction<Callable<T>> caller)
+      throws Exception {
+    return Race.runCounted(work, "races of " + calls + " that overlapped", callers, caller);
   }
 
   /** Starts a chase, which the caller must close. */
   protected final Chase newChase() {
-    if (!Observers.CAN_SUSPEND) {
-      noteUnobserved("races with paused threads, which need JDK 17 to 19");
-    }
-    return new Chase();
+    return new Chase(work);
   }
 
   /**
-   * Adds objects in ever larger steps until there are {@code goal}. A slow backend stops once it
-   * has the minimum and a {@linkplain Contracts#timeBox minute} has passed, which the report notes.
+   * Adds objects in ever larger steps until there are {@code goal}. If time runs out, the test goes
+   * on with at least the minimum, and is inconclusive.
    */
   protected final void grow(String objects, int minimum, int goal, Growth growth) {
-    Deadline end = Contracts.timeBox(Duration.ofMinutes(1));
-    for (int size = 0; size < goal; ) {
-      if (size >= minimum && end.hasPassed()) {
-        noteUnobserved("more than " + size + " of " + goal + " " + objects + ", for lack of time");
-        return;
-      }
-      int next = Math.min(goal, size + 1 + size / 4);
-      growth.add(size, next);
-      size = next;
-    }
+    work.grow(objects, minimum, goal, growth);
   }
 
   /** Adds the objects with the numbers from {@code from}, inclusive, to {@code to}, exclusive. */

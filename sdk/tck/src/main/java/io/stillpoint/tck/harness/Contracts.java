@@ -1,6 +1,5 @@
 package io.stillpoint.tck.harness;
 
-import io.stillpoint.api.storage.Deadline;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -46,12 +45,10 @@ public final class Contracts {
     return isBusy() ? limit.multipliedBy(10) : limit;
   }
 
-  /**
-   * Returns when a test stops adding data or repeating a race: after the given time, or after a
-   * second on a {@linkplain #isBusy busy} machine.
-   */
-  public static Deadline timeBox(Duration usual) {
-    return Deadline.after(isBusy() ? Duration.ofSeconds(1) : usual);
+  /** Returns how long a test may take to do its {@link Work}, before it is inconclusive. */
+  static Duration workLimit() {
+    return Duration.ofSeconds(
+        Integer.getInteger("stillpoint.tck.workSeconds", isBusy() ? 60 : 180));
   }
 
   /** Returns the name of the contract that a test class extends, or "" if there is none. */

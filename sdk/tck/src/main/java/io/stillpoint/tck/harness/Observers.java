@@ -17,45 +17,74 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 
 /**
- * Threads that repeat a check while the test writes. Busy threads compete with them for every core,
- * so that the scheduler pauses them at arbitrary points inside the backend.
+ * Threads that repeat a check while the test writes. A write counts as {@link Work} if a complete
+ * check overlaps it. Each check counts for at most one write.
  */
 public final class Observers implements AutoCloseable {
   /** Whether this JDK can still suspend a thread. */
   static final boolean CAN_SUSPEND = Runtime.version().feature() < 20;
 
+  private static final String UNIT = "writes that overlapped a checked read";
+
+  /** How the observers are made to pause at arbitrary points inside the backend. */
+  public enum Pauses {
+    NONE,
+    /** Busy threads compete with them for every core. */
+    PREEMPTED,
+    /**
+     * They are suspended at random where the JDK still can, and otherwise preempted. That finds
+     * narrower gaps, but only in calls that run on the caller's thread.
+     */
+    SUSPENDED
+  }
+
+  private final Work work;
+  private final AtomicInteger writesBegun = new AtomicInteger();
+  private final AtomicInteger writesEnded = new AtomicInteger();
+  private final AtomicInteger lastCountedWrite = new AtomicInteger();
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
   private final AtomicInteger checks = new AtomicInteger();
   private volatile boolean closed;
 
-  /** Starts the threads. Each passes its number to the check, which may fail as transient. */
-  public Observers(int count, IntConsumer check) {
-    this(count, check, false);
-  }
-
   /**
-   * Like {@link #Observers(int, IntConsumer)}.
-   *
-   * @param suspend whether to suspend the threads at random instead, where the JDK still can. That
-   *     finds narrower gaps, but only in calls that run on the caller's thread
+   * Starts the threads. Each passes its number to the check. A check that could not observe
+   * anything throws {@link TransientException}.
    */
-  public Observers(int count, IntConsumer check, boolean suspend) {
+  public Observers(Work work, int count, Pauses pauses, IntConsumer check) {
+    this.work = work;
     for (int i = 0; i < count; i++) {
       int number = i;
-      start(
-          () -> {
-            check.accept(number);
-            checks.incrementAndGet();
-          });
+      start(() -> observe(check, number));
     }
-    if (suspend && CAN_SUSPEND) {
+    if (pauses == Pauses.SUSPENDED && CAN_SUSPEND) {
       List.copyOf(threads).forEach(observer -> start(() -> pause(observer)));
-    } else {
+    } else if (pauses != Pauses.NONE) {
       for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
         start(Thread::onSpinWait);
       }
     }
+  }
+
+  private void observe(IntConsumer check, int number) {
+    int endedBefore = writesEnded.get();
+    check.accept(number);
+    int latest = writesBegun.get();
+    checks.incrementAndGet();
+    if (latest > endedBefore && lastCountedWrite.getAndAccumulate(latest, Math::max) < latest) {
+      work.count(UNIT, true);
+    }
+  }
+
+  /** Makes a write for the observers to overlap. If a check has failed, throws its failure. */
+  public void write(Runnable write) {
+    if (hasFailed()) {
+      close();
+    }
+    work.count(UNIT, false);
+    writesBegun.incrementAndGet();
+    write.run();
+    writesEnded.incrementAndGet();
   }
 
   private static void pause(Thread observer) {
@@ -89,14 +118,16 @@ public final class Observers implements AutoCloseable {
             }));
   }
 
-  /** Returns whether a check has failed, after which further writes are pointless. */
-  public boolean hasFailed() {
+  private boolean hasFailed() {
     return failure.get() != null;
   }
 
   /** Stops the threads, and throws the first failure of a check. */
   @Override
   public void close() {
+    if (closed) {
+      return;
+    }
     Deadline deadline = Deadline.after(Duration.ofSeconds(60));
     Duration interval = Duration.ofMillis(5);
     boolean checked = Wait.until(deadline, interval, () -> checks.get() > 0 || hasFailed());

@@ -10,6 +10,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 
 /** Runs tasks concurrently, starting them together from a barrier. */
@@ -58,5 +60,28 @@ public final class Race {
       all.add(caller.apply(i));
     }
     return run(all);
+  }
+
+  /** Runs the tasks, and counts a unit of work if two of them were in progress at once. */
+  static <T> List<T> runCounted(
+      Work work, String unit, int callers, IntFunction<Callable<T>> caller) throws Exception {
+    AtomicInteger inProgress = new AtomicInteger();
+    AtomicBoolean overlapped = new AtomicBoolean();
+    List<T> results =
+        run(
+            callers,
+            index -> {
+              Callable<T> task = caller.apply(index);
+              return () -> {
+                if (inProgress.incrementAndGet() > 1) {
+                  overlapped.set(true);
+                }
+                T result = task.call();
+                inProgress.decrementAndGet();
+                return result;
+              };
+            });
+    work.count(unit, overlapped.get());
+    return results;
   }
 }

@@ -40,9 +40,12 @@ final class ResultRecorder implements AfterEachCallback {
 
   private static Outcome outcome(ExtensionContext test) {
     Throwable failure = test.getExecutionException().orElse(null);
-    if (failure == null) {
-      return Outcome.PASSED;
+    if (failure != null && !(failure instanceof TestAbortedException)) {
+      return Outcome.FAILED;
     }
-    return failure instanceof TestAbortedException ? Outcome.NOT_RUN : Outcome.FAILED;
+    if (!((ContractTest) test.getRequiredTestInstance()).shortfalls().isEmpty()) {
+      return Outcome.INCONCLUSIVE;
+    }
+    return failure == null ? Outcome.PASSED : Outcome.NOT_RUN;
   }
 }

@@ -4,7 +4,6 @@ import static io.stillpoint.tck.harness.ContractAssertions.require;
 import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
 
 import io.stillpoint.api.error.TransientException;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.concurrent.Wait;
 import java.io.Serializable;
@@ -23,6 +22,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * they share static locks and caches.
  */
 public final class TwoProcesses {
+  private static final int CONTESTED_INCREMENTS = 100;
+
   /** Runs in the other process, once its instance is open. */
   @FunctionalInterface
   public interface Check extends Serializable {
@@ -36,6 +37,9 @@ public final class TwoProcesses {
     OptionalLong attempt(BackendUnderTest.Instance instance);
   }
 
+  /** What the other process wrote, and the {@link Work} that it lacks. */
+  private record Increments(List<Long> written, List<String> shortfalls) implements Serializable {}
+
   private TwoProcesses() {}
 
   /**
@@ -46,6 +50,7 @@ public final class TwoProcesses {
    * @param opener opens the same database in the other process
    */
   public static void requireNoLostUpdate(
+      Work work,
       String id,
       BackendUnderTest.Instance own,
       BackendUnderTest.Opener opener,
@@ -57,14 +62,16 @@ public final class TwoProcesses {
     Threads.start("stillpoint-tck-increments", here);
     List<Long> values = new ArrayList<>();
     try {
-      values.addAll(
+      Increments other =
           Isolated.inProcess(
               Map.of(),
               () -> {
                 BackendUnderTest.Instance child = opener.open();
                 check.run(child);
-                return incrementForAWhile(child, increment);
-              }));
+                return contest(child, increment);
+              });
+      values.addAll(other.written());
+      other.shortfalls().forEach(work::addShortfall);
     } finally {
       done.set(true);
     }
@@ -91,8 +98,8 @@ public final class TwoProcesses {
     return written;
   }
 
-  private static List<Long> incrementForAWhile(
-      BackendUnderTest.Instance instance, Increment increment) {
+  private static Increments contest(BackendUnderTest.Instance instance, Increment increment)
+      throws Exception {
     List<Long> written = new ArrayList<>();
     Wait.until(
         Model.deadline(),
@@ -101,11 +108,19 @@ public final class TwoProcesses {
           attempt(instance, increment).ifPresent(written::add);
           return !written.isEmpty();
         });
-    Deadline end = Contracts.timeBox(Duration.ofSeconds(5));
-    while (!end.hasPassed()) {
-      attempt(instance, increment).ifPresent(written::add);
+    Work work = new Work();
+    if (!written.isEmpty()) {
+      work.repeatFor(
+          Duration.ofSeconds(5),
+          new Work.Goal(CONTESTED_INCREMENTS, CONTESTED_INCREMENTS),
+          round -> {
+            OptionalLong uncontested = OptionalLong.of(written.get(written.size() - 1) + 1);
+            OptionalLong value = attempt(instance, increment);
+            value.ifPresent(written::add);
+            work.count("increments that met those of another process", !value.equals(uncontested));
+          });
     }
-    return written;
+    return new Increments(written, work.shortfalls());
   }
 
   private static OptionalLong attempt(BackendUnderTest.Instance instance, Increment increment) {

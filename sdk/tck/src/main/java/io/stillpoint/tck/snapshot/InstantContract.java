@@ -3,12 +3,13 @@ package io.stillpoint.tck.snapshot;
 import static io.stillpoint.tck.harness.ContractAssertions.require;
 import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
 
+import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.SnapshotExpiredException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Change;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
@@ -21,6 +22,7 @@ import io.stillpoint.tck.harness.Contracts;
 import io.stillpoint.tck.harness.Facts;
 import io.stillpoint.tck.harness.Model;
 import io.stillpoint.tck.harness.Observers;
+import io.stillpoint.tck.harness.Observers.Pauses;
 import io.stillpoint.tck.harness.SnapshotBehavior;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,17 +32,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Verifies without hooks that a snapshot is complete, and that all of it is of one instant. */
 @Tag("CONF-2")
 @Tag(Contracts.FULL)
 public abstract class InstantContract extends SnapshotContractTest {
   private static final List<EntryKey> KEYS = List.of(key("a", ""), key("z", ""));
-  private static final int ENOUGH_VERSIONS = 4_000;
 
   /** A large document widens the gap between reading the record and starting the snapshot. */
   private static final String PADDING = " ".repeat(60_000);
@@ -50,24 +53,23 @@ public abstract class InstantContract extends SnapshotContractTest {
    * spans either step has a combination that never existed.
    */
   @Test
+  @Timeout(
+      value = 1,
+      unit = TimeUnit.HOURS) // The work has its own limit, which a vendor can raise.
   void readsDefinitionAndEntriesAtOneInstant() throws Exception {
     Model model = new Model(this::storage);
     TableId id = model.create(TableId.random(), "Racing", 1).id();
     AtomicInteger version = new AtomicInteger();
     advance(model, id, version.incrementAndGet());
     try (Observers readers =
-        new Observers(Math.min(8, freePermits()), reader -> inspect(), /* suspend= */ true)) {
-      repeat(
-          600,
-          round -> {
-            if (!readers.hasFailed()) {
-              advance(model, id, version.incrementAndGet());
-            }
-          });
-      // In an embedded database, a definition that is read too late shows in one round of 160.
-      Deadline end = Contracts.timeBox(Duration.ofSeconds(30));
-      while (version.get() < ENOUGH_VERSIONS && !end.hasPassed() && !readers.hasFailed()) {
-        advance(model, id, version.incrementAndGet());
+        new Observers(work(), Math.min(8, freePermits()), Pauses.SUSPENDED, reader -> inspect())) {
+      Round advance = round -> readers.write(() -> advance(model, id, version.incrementAndGet()));
+      repeat(600, advance);
+      if (backendUnderTest().updateMode() == UpdateMode.EXCLUSIVE) {
+        // In an embedded database, a definition that is read too late shows in one round of 160.
+        repeatFor(Duration.ZERO, 2_400, advance);
+      } else {
+        repeatFor(Duration.ofSeconds(30), 100, advance);
       }
     }
   }
@@ -104,12 +106,14 @@ public abstract class InstantContract extends SnapshotContractTest {
                   + indexed);
     } catch (LimitExceededException e) {
       // A backend may take permits for its own work, such as dropping an index.
+      throw new TransientException("no permit was free");
     } catch (SnapshotExpiredException e) {
       require(
           "CONF-6/index-drop",
           "a snapshot survives an index drop, as declared",
           behavior().onIndexDrop() == SnapshotBehavior.Ending.ONE_ERROR,
           () -> e);
+      throw new TransientException("the snapshot ended early");
     }
   }
 

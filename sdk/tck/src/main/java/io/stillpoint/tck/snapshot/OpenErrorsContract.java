@@ -14,15 +14,10 @@ import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.Contracts;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,12 +29,6 @@ import org.junit.jupiter.api.Test;
 @Tag("SNAP-8")
 public abstract class OpenErrorsContract extends SnapshotContractTest {
   private static final Duration MAX_REJECTION_TIME = Duration.ofSeconds(1);
-  private final ExecutorService threads = Executors.newCachedThreadPool();
-
-  @AfterEach
-  void stopThreads() {
-    threads.shutdownNow();
-  }
 
   private <T extends Exception> T requireOpenFails(
       String id, String rule, Class<T> error, String table) {
@@ -196,30 +185,25 @@ public abstract class OpenErrorsContract extends SnapshotContractTest {
   void limitsConcurrentOpensToPermits() throws Exception {
     indexedTable("Cities").put(items(0, 10, 0));
     int permits = storage().limits().permits();
-    CountDownLatch start = new CountDownLatch(1);
-    Callable<TableSnapshot> opening =
-        () -> {
-          start.await();
-          return open("Cities");
-        };
-    List<Future<TableSnapshot>> opens = new ArrayList<>();
-    for (int i = 0; i < 2 * permits; i++) {
-      opens.add(threads.submit(opening));
-    }
-    start.countDown();
-    List<TableSnapshot> opened = new ArrayList<>();
+    repeat(5, round -> raceOpens(permits));
+  }
+
+  private void openUnlessLimited(List<TableSnapshot> opened) {
     try {
-      for (Future<TableSnapshot> future : opens) {
-        try {
-          opened.add(future.get(30, TimeUnit.SECONDS));
-        } catch (ExecutionException e) {
-          ContractAssertions.require(
-              "SNAP-6/limit",
-              "calls over the limit throw LimitExceededException",
-              e.getCause() instanceof LimitExceededException,
-              e::getCause);
-        }
-      }
+      opened.add(open("Cities"));
+    } catch (RuntimeException e) {
+      ContractAssertions.require(
+          "SNAP-6/limit",
+          "calls over the limit throw LimitExceededException",
+          e instanceof LimitExceededException,
+          () -> e);
+    }
+  }
+
+  private void raceOpens(int permits) throws Exception {
+    List<TableSnapshot> opened = Collections.synchronizedList(new ArrayList<>());
+    try {
+      race("opens", 2 * permits, caller -> Executors.callable(() -> openUnlessLimited(opened)));
       ContractAssertions.requireEqual(
           "SNAP-8/as-many-as-permits",
           "exactly as many concurrent opens succeed as there are permits",

@@ -25,6 +25,7 @@ import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.Contracts;
 import io.stillpoint.tck.harness.Model;
 import io.stillpoint.tck.harness.Observers;
+import io.stillpoint.tck.harness.Observers.Pauses;
 import io.stillpoint.tck.harness.Weakening;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,14 +89,13 @@ public abstract class AtomicityContract extends ContractTest {
               (read.get(0) == null) == (read.get(1) == null),
               () -> read);
         };
-    try (Observers readers = new Observers(READERS, check)) {
+    try (Observers readers = new Observers(work(), READERS, Pauses.PREEMPTED, check)) {
       repeat(
           300,
           round -> {
-            if (!readers.hasFailed()) {
-              boolean present = round % 2 == 0;
-              model.commit(pair.stream().map(at -> putOrDelete(at, present)).toList());
-            }
+            List<Change> changes =
+                pair.stream().map(at -> putOrDelete(at, round % 2 == 0)).toList();
+            readers.write(() -> model.commit(changes));
           });
     }
   }
@@ -149,9 +149,15 @@ public abstract class AtomicityContract extends ContractTest {
                   reader == 2 ? Fetch.KEYS : Fetch.VALUES,
                   true);
           Page page = Stages.await(storage().range(request, Model.deadline()));
-          // A partial page may end before the alternating entry, so it is not checked.
-          return page.more() ? List.of() : page.entries();
+          // A partial page may end before the alternating entry, so only its write IDs are checked.
+          return page.more() ? withoutValues(page.entries()) : page.entries();
         });
+  }
+
+  private static List<Entry> withoutValues(List<Entry> entries) {
+    return entries.stream()
+        .map(entry -> new Entry(entry.key(), entry.writeId(), Bytes.EMPTY))
+        .toList();
   }
 
   /** Returns a number of keys that leaves room in a batch for the alternating entry. */
@@ -186,14 +192,9 @@ public abstract class AtomicityContract extends ContractTest {
   private void observe(int rounds, String id, IntFunction<List<Entry>> read) throws Exception {
     write(false);
     try (Observers readers =
-        new Observers(READERS, reader -> requireOneBatch(id, read.apply(reader)))) {
-      repeat(
-          rounds,
-          round -> {
-            if (!readers.hasFailed()) {
-              write(round % 2 == 0);
-            }
-          });
+        new Observers(
+            work(), READERS, Pauses.PREEMPTED, reader -> requireOneBatch(id, read.apply(reader)))) {
+      repeat(rounds, round -> readers.write(() -> write(round % 2 == 0)));
     }
   }
 

@@ -15,18 +15,12 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.ContractTest;
-import io.stillpoint.tck.harness.Race;
-import java.util.ArrayList;
+import io.stillpoint.tck.harness.Observers;
+import io.stillpoint.tck.harness.Observers.Pauses;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -42,39 +36,30 @@ public abstract class ConcurrencyContract extends ContractTest {
   void losesNoConditionalIncrement() throws Exception {
     StoredTable table = createTable("Counters");
     put(table.at(), A, "0");
-    int rounds = rounds(50);
-    Race.run(
-        THREADS,
-        caller ->
-            () -> {
-              for (int i = 0; i < rounds; i++) {
-                Entry entry = read(table.at(), Spaces.ITEMS, A);
-                while (true) {
-                  int next =
-                      Integer.parseInt(
-                              ContractAssertions.present(entry, "the counter").value().utf8())
-                          + 1;
-                  CommitOutcome outcome =
-                      commit(
-                          table.at(),
-                          Change.put(
-                              table.id(),
-                              Spaces.ITEMS,
-                              A,
-                              Expectation.unchanged(entry),
-                              text(Integer.toString(next))));
-                  if (outcome instanceof CommitOutcome.Applied) {
-                    break;
-                  }
-                  var mismatch = assertInstanceOf(CommitOutcome.Mismatch.class, outcome);
-                  entry =
-                      ContractAssertions.present(mismatch.failed().get(0), "the failed change")
-                          .entry();
-                }
-              }
-              return null;
-            });
-    assertEquals(Integer.toString(THREADS * rounds), value(table.at(), A));
+    repeat(
+        50,
+        round -> {
+          race("increments", THREADS, caller -> Executors.callable(() -> increment(table)));
+          assertEquals(Integer.toString(THREADS * (round + 1)), value(table.at(), A));
+        });
+  }
+
+  private void increment(StoredTable table) {
+    Entry entry = read(table.at(), Spaces.ITEMS, A);
+    while (true) {
+      int next =
+          Integer.parseInt(ContractAssertions.present(entry, "the counter").value().utf8()) + 1;
+      CommitOutcome outcome =
+          commit(
+              table.at(),
+              Change.put(
+                  table.id(), Spaces.ITEMS, A, Expectation.unchanged(entry), text("" + next)));
+      if (outcome instanceof CommitOutcome.Applied) {
+        return;
+      }
+      var mismatch = assertInstanceOf(CommitOutcome.Mismatch.class, outcome);
+      entry = ContractAssertions.present(mismatch.failed().get(0), "the failed change").entry();
+    }
   }
 
   @Test
@@ -91,7 +76,8 @@ public abstract class ConcurrencyContract extends ContractTest {
                   Expectation.absent(),
                   text("mine"));
           List<Boolean> wins =
-              Race.run(
+              race(
+                  "inserts",
                   THREADS,
                   caller -> () -> commit(table.at(), insert) instanceof CommitOutcome.Applied);
           assertEquals(
@@ -122,25 +108,29 @@ public abstract class ConcurrencyContract extends ContractTest {
    */
   private void requireNoWriteSkew(String id, Change.Kind guard, boolean present) throws Exception {
     StoredTable table = createTable("Skew");
-    long totalApplied = 0;
-    for (int round = 0; round < rounds(SKEW_ROUNDS); round++) {
-      EntryKey a = key("a" + round, "");
-      EntryKey b = key("b" + round, "");
-      if (present) {
-        put(table.at(), a, "old");
-        put(table.at(), b, "old");
-      }
-      List<CommitOutcome> outcomes =
-          Race.run(List.of(guardedPut(table, guard, a, b), guardedPut(table, guard, b, a)));
-      long applied = outcomes.stream().filter(CommitOutcome.Applied.class::isInstance).count();
-      ContractAssertions.require(
-          id,
-          "at most one of [%s A, PUT B] and [%s B, PUT A] is applied".formatted(guard, guard),
-          applied <= 1,
-          () -> outcomes);
-      totalApplied += applied;
-    }
-    assertTrue(totalApplied > 0, "no batch was applied in any round");
+    AtomicLong totalApplied = new AtomicLong();
+    repeat(
+        SKEW_ROUNDS,
+        round -> {
+          EntryKey a = key("a" + round, "");
+          EntryKey b = key("b" + round, "");
+          if (present) {
+            put(table.at(), a, "old");
+            put(table.at(), b, "old");
+          }
+          List<CommitOutcome> outcomes =
+              race(
+                  "guarded puts",
+                  List.of(guardedPut(table, guard, a, b), guardedPut(table, guard, b, a)));
+          long applied = outcomes.stream().filter(CommitOutcome.Applied.class::isInstance).count();
+          ContractAssertions.require(
+              id,
+              "at most one of [%s A, PUT B] and [%s B, PUT A] is applied".formatted(guard, guard),
+              applied <= 1,
+              () -> outcomes);
+          totalApplied.addAndGet(applied);
+        });
+    assertTrue(totalApplied.get() > 0, "no batch was applied in any round");
   }
 
   private Callable<CommitOutcome> guardedPut(
@@ -160,79 +150,36 @@ public abstract class ConcurrencyContract extends ContractTest {
   @Test
   void readsMultipleKeysAtomically() throws Exception {
     StoredTable table = createTable("Pairs");
+    writePair(table, 0);
+    try (Observers readers = new Observers(work(), 2, Pauses.NONE, reader -> readPair(table))) {
+      repeat(300, round -> readers.write(() -> writePair(table, round + 1)));
+    }
+  }
+
+  private void writePair(StoredTable table, int value) {
     apply(
         table.at(),
-        Change.put(table.id(), Spaces.ITEMS, A, Expectation.any(), text("0")),
-        Change.put(table.id(), Spaces.ITEMS, B, Expectation.any(), text("0")));
-    AtomicBoolean done = new AtomicBoolean();
-    CountDownLatch reading = new CountDownLatch(2);
-    ExecutorService readers = Executors.newFixedThreadPool(2);
-    try {
-      List<Future<Integer>> reads = new ArrayList<>();
-      for (int i = 0; i < 2; i++) {
-        reads.add(readers.submit(() -> readPairsUntil(table, reading, done)));
-      }
-      assertTrue(reading.await(10, TimeUnit.SECONDS), "every reader read once within 10 s");
-      for (int i = 1; i <= backendUnderTest().repetitions(300); i++) {
-        apply(
-            table.at(),
-            Change.put(table.id(), Spaces.ITEMS, A, Expectation.any(), text("" + i)),
-            Change.put(table.id(), Spaces.ITEMS, B, Expectation.any(), text("" + i)));
-      }
-      done.set(true);
-      for (Future<Integer> read : reads) {
-        assertTrue(
-            awaitResult(read, "every read returns by its deadline") > 0,
-            "the readers ran during the writes");
-      }
-    } finally {
-      done.set(true);
-      readers.shutdownNow();
-    }
+        Change.put(table.id(), Spaces.ITEMS, A, Expectation.any(), text("" + value)),
+        Change.put(table.id(), Spaces.ITEMS, B, Expectation.any(), text("" + value)));
   }
 
-  /**
-   * Waits for a task's result and rethrows its assertion failure, if any.
-   *
-   * @param rule the contract rule that guarantees the task finishes
-   */
-  private static <T> T awaitResult(Future<T> future, String rule) throws Exception {
-    try {
-      return future.get(60, TimeUnit.SECONDS);
-    } catch (TimeoutException e) {
-      throw new AssertionError("expected: " + rule + "; observed: still running after 60 s", e);
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof AssertionError failure) {
-        throw failure;
-      }
-      throw e;
-    }
-  }
-
-  private int readPairsUntil(StoredTable table, CountDownLatch reading, AtomicBoolean done) {
-    int count = 0;
-    while (!done.get()) {
-      List<Entry> pair =
-          Stages.await(
-              storage()
-                  .read(
-                      List.of(table.at()),
-                      List.of(
-                          new ReadKey(table.id(), Spaces.ITEMS, A),
-                          new ReadKey(table.id(), Spaces.ITEMS, B)),
-                      true,
-                      defaultDeadline()));
-      assertEquals(
-          pair.get(0).value(),
-          pair.get(1).value(),
-          "[DDB-11/one-instant] a multi-key read is atomic");
-      assertEquals(
-          pair.get(0).writeId(), pair.get(1).writeId(), "both entries are from the same batch");
-      if (count++ == 0) {
-        reading.countDown();
-      }
-    }
-    return count;
+  private void readPair(StoredTable table) {
+    List<Entry> pair =
+        Stages.await(
+            storage()
+                .read(
+                    List.of(table.at()),
+                    List.of(
+                        new ReadKey(table.id(), Spaces.ITEMS, A),
+                        new ReadKey(table.id(), Spaces.ITEMS, B)),
+                    true,
+                    defaultDeadline()));
+    assertEquals(
+        pair.get(0).value(),
+        pair.get(1).value(),
+        "[DDB-11/one-instant] a multi-key read is atomic");
+    assertEquals(
+        pair.get(0).writeId(), pair.get(1).writeId(), "both entries are from the same batch");
   }
 
   /** Detects a backend that acknowledges a write before committing it. */

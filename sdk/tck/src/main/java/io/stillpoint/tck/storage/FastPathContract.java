@@ -55,6 +55,9 @@ public abstract class FastPathContract extends ContractTest {
   /** The number of further keys in a call with several. */
   private static final int NEIGHBORS = 4;
 
+  private static final int WRITES = 2_000;
+  private static final int ALTERS = 500;
+
   private enum Read {
     ONE_KEY,
     SEVERAL_KEYS,
@@ -108,6 +111,7 @@ public abstract class FastPathContract extends ContractTest {
     List<Write> writes = supported(Write.values());
     repeatFor(
         Duration.ofSeconds(15),
+        WRITES,
         round ->
             chase
                 .run(
@@ -136,6 +140,7 @@ public abstract class FastPathContract extends ContractTest {
     List<Write> writes = supported(Write.PUT, Write.DELETE, Write.BATCH, Write.LOCKED_PUT);
     repeatFor(
         Duration.ofSeconds(10),
+        WRITES,
         round -> {
           Set<Subject> visitorWon = ConcurrentHashMap.newKeySet();
           Set<Subject> conditionalWriterWon = ConcurrentHashMap.newKeySet();
@@ -172,6 +177,7 @@ public abstract class FastPathContract extends ContractTest {
   void describesAlterThatOvertookEarlierCall() throws Exception {
     repeatFor(
         Duration.ofSeconds(10),
+        ALTERS,
         round -> {
           chase.run(
               IntStream.range(0, 10 * Chase.length(round)).boxed().toList(),

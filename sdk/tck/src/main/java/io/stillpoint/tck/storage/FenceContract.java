@@ -33,6 +33,7 @@ import io.stillpoint.tck.harness.Contracts;
 import io.stillpoint.tck.harness.Facts;
 import io.stillpoint.tck.harness.Model;
 import io.stillpoint.tck.harness.Observers;
+import io.stillpoint.tck.harness.Observers.Pauses;
 import io.stillpoint.tck.harness.Race;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -45,6 +46,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -144,13 +146,15 @@ public abstract class FenceContract extends ContractTest {
   @Tag(Contracts.FULL)
   void appliesNoStaleWriteAfterDelete() throws Exception {
     List<StoredTable> deleted = new ArrayList<>();
-    for (int round = 0; round < rounds(100); round++) {
-      table = createTable("Deleted" + round);
-      deleted.add(table);
-      duringWrites(
-          round % 2 == 0 ? Write.COMMIT : Write.LOAD,
-          () -> storage().delete(table.at(), Model.deadline()));
-    }
+    repeat(
+        100,
+        round -> {
+          table = createTable("Deleted" + round);
+          deleted.add(table);
+          duringWrites(
+              round % 2 == 0 ? Write.COMMIT : Write.LOAD,
+              () -> storage().delete(table.at(), Model.deadline()));
+        });
     for (StoredTable old : deleted) {
       table = new Model(this::storage).create(old.id(), old.name(), old.revision() + 1000);
       requireEqual(
@@ -165,15 +169,15 @@ public abstract class FenceContract extends ContractTest {
   @Tag(Contracts.FULL)
   void showsStaleReaderNothingNewer() throws Exception {
     put(table.at(), MARKER, "" + table.revision());
-    try (Observers readers = new Observers(WRITERS, this::readMarker)) {
+    try (Observers readers = new Observers(work(), WRITERS, Pauses.PREEMPTED, this::readMarker)) {
       repeat(
           1000,
-          round -> {
-            if (!readers.hasFailed()) {
-              alter();
-              put(table.at(), MARKER, "" + table.revision());
-            }
-          });
+          round ->
+              readers.write(
+                  () -> {
+                    alter();
+                    put(table.at(), MARKER, "" + table.revision());
+                  }));
     }
   }
 
@@ -243,7 +247,8 @@ public abstract class FenceContract extends ContractTest {
       throws Exception {
     List<StoredTable> winners =
         new ArrayList<>(
-            Race.<StoredTable>run(
+            this.<StoredTable>race(
+                calls,
                 callers,
                 caller ->
                     () -> {
@@ -267,6 +272,7 @@ public abstract class FenceContract extends ContractTest {
     TableRevision planned = table.at();
     CountDownLatch writing = new CountDownLatch(WRITERS / 2);
     AtomicBoolean changed = new AtomicBoolean();
+    AtomicInteger stopped = new AtomicInteger();
     return Race.<T>run(
             WRITERS + 1,
             caller ->
@@ -274,12 +280,15 @@ public abstract class FenceContract extends ContractTest {
                   if (caller == 0) {
                     try {
                       assertTrue(writing.await(30, TimeUnit.SECONDS), "writes succeed within 30 s");
+                      work()
+                          .count("changes of the revision during writes", stopped.get() < WRITERS);
                       return change.call();
                     } finally {
                       changed.set(true);
                     }
                   }
                   writeUntilRejected(write, planned, caller, changed, writing);
+                  stopped.incrementAndGet();
                   return null;
                 })
         .get(0);

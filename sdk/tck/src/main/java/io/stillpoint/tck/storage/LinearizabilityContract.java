@@ -20,7 +20,6 @@ import io.stillpoint.tck.harness.Commits;
 import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.Contracts;
 import io.stillpoint.tck.harness.Model;
-import io.stillpoint.tck.harness.Race;
 import io.stillpoint.tck.history.Condition;
 import io.stillpoint.tck.history.History;
 import io.stillpoint.tck.history.Image;
@@ -70,7 +69,8 @@ public abstract class LinearizabilityContract extends ContractTest {
         60,
         round -> {
           History history = new History("tck");
-          Race.run(
+          race(
+              "clients",
               CLIENTS,
               client ->
                   () -> runClient(history, round, new Random(Objects.hash(seed, round, client))));
@@ -81,9 +81,10 @@ public abstract class LinearizabilityContract extends ContractTest {
               report.findings().stream()
                   .allMatch(finding -> finding.kind() == Finding.Kind.UNDECIDED),
               () -> report + " (seed " + seed + ")");
-          if (!report.accepted() || !report.weaklyChecked().isEmpty()) {
-            noteUnobserved("the order of a history that was too long for the checker");
-          }
+          work()
+              .count(
+                  "histories that the checker could decide",
+                  report.accepted() && report.weaklyChecked().isEmpty());
         });
     // A history in which every call was turned away is linearizable too.
     require("DDB-4/applied", "some write of a race is applied", anyApplied, () -> "none");

@@ -35,8 +35,8 @@ public abstract class LockContract extends ContractTest {
   private static final EntryKey PRESENT = key("p", "there");
   private static final EntryKey ABSENT = key("p", "absent");
 
-  /** Long enough for an unblocked commit to finish. */
-  private static final Duration BLOCKED_WAIT = Duration.ofMillis(300);
+  private static final long MIN_BLOCKED_MILLIS = 300;
+  private static final long MAX_BLOCKED_MILLIS = 2_000;
 
   private StoredTable table;
 
@@ -72,10 +72,19 @@ public abstract class LockContract extends ContractTest {
                 Change.put(table.id(), Spaces.ITEMS, key, Expectation.any(), text("theirs"))));
   }
 
-  private static void requireBlocked(CompletableFuture<CommitOutcome> other, EntryKey key)
-      throws Exception {
+  /** Returns a time in which a commit would finish, here and now, if nothing blocked it. */
+  private long unblockedMillis() {
+    long start = System.nanoTime();
+    assertInstanceOf(CommitOutcome.Applied.class, putConcurrently(key("free", "")).join());
+    long millis = 4 * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+    work().count("waits that an unblocked commit would not outlast", millis <= MAX_BLOCKED_MILLIS);
+    return Math.min(MAX_BLOCKED_MILLIS, Math.max(MIN_BLOCKED_MILLIS, millis));
+  }
+
+  private static void requireBlocked(
+      CompletableFuture<CommitOutcome> other, EntryKey key, long millis) throws Exception {
     try {
-      CommitOutcome outcome = other.get(BLOCKED_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+      CommitOutcome outcome = other.get(millis, TimeUnit.MILLISECONDS);
       throw ContractAssertions.violation(
           "DDB-4/locked",
           "another writer cannot change a locked key",
@@ -89,6 +98,7 @@ public abstract class LockContract extends ContractTest {
   @Test
   void blocksOtherWritersOnLockedKeys() throws Exception {
     for (EntryKey key : List.of(PRESENT, ABSENT)) {
+      long millis = unblockedMillis();
       CompletableFuture<CommitOutcome> other;
       try (KeyLock held = lock()) {
         Entry present = read(table.at(), Spaces.ITEMS, PRESENT);
@@ -98,7 +108,7 @@ public abstract class LockContract extends ContractTest {
             held.entries(),
             "[DDB-4/lock-read] the lock returns the current entries");
         other = putConcurrently(key);
-        requireBlocked(other, key);
+        requireBlocked(other, key, millis);
         Change ours =
             Change.put(
                 table.id(),

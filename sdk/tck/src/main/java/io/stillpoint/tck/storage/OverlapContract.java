@@ -24,7 +24,6 @@ import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.Contracts;
 import io.stillpoint.tck.harness.Facts;
 import io.stillpoint.tck.harness.Model;
-import io.stillpoint.tck.harness.Race;
 import io.stillpoint.tck.harness.TwoProcesses;
 import java.util.List;
 import java.util.OptionalLong;
@@ -44,22 +43,25 @@ public abstract class OverlapContract extends ContractTest {
     try (BackendUnderTest.Instance second = backendUnderTest().open()) {
       Model model = new Model(second::storage);
       TableId id = model.create(TableId.random(), "Shared", 1).id();
-      for (int round = 0; round < rounds(20); round++) {
-        TableRevision old = model.table(id).at();
-        put(old, KEY, "" + round);
-        requireEqual(
-            "DDB-11/other-instance",
-            "an instance reads the other's writes",
-            List.of(read(old, Spaces.ITEMS, KEY)),
-            Facts.scan(second.storage(), old, Spaces.ITEMS));
-        model.alter(id, text("v" + round), Set.of());
-        CommitOutcome late = commit(old, Change.delete(id, Spaces.ITEMS, KEY, Expectation.any()));
-        require(
-            "DDB-5/other-instance",
-            "an alter fences the other instance",
-            late instanceof CommitOutcome.Stale,
-            () -> late);
-      }
+      repeat(
+          20,
+          round -> {
+            TableRevision old = model.table(id).at();
+            put(old, KEY, "" + round);
+            requireEqual(
+                "DDB-11/other-instance",
+                "an instance reads the other's writes",
+                List.of(read(old, Spaces.ITEMS, KEY)),
+                Facts.scan(second.storage(), old, Spaces.ITEMS));
+            model.alter(id, text("v" + round), Set.of());
+            CommitOutcome late =
+                commit(old, Change.delete(id, Spaces.ITEMS, KEY, Expectation.any()));
+            require(
+                "DDB-5/other-instance",
+                "an alter fences the other instance",
+                late instanceof CommitOutcome.Stale,
+                () -> late);
+          });
     }
   }
 
@@ -79,7 +81,8 @@ public abstract class OverlapContract extends ContractTest {
                     Expectation.absent(),
                     text("x"));
             List<CommitOutcome> outcomes =
-                Race.run(
+                race(
+                    "inserts",
                     4,
                     caller ->
                         () ->
@@ -108,6 +111,7 @@ public abstract class OverlapContract extends ContractTest {
     String id = table.id().toString();
     long revision = table.revision();
     TwoProcesses.requireNoLostUpdate(
+        work(),
         "DDB-11/other-process",
         instance(),
         backendUnderTest().opener(),

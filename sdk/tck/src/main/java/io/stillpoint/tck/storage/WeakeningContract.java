@@ -25,14 +25,14 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.ContractTest;
+import io.stillpoint.tck.harness.Observers;
+import io.stillpoint.tck.harness.Observers.Pauses;
 import io.stillpoint.tck.harness.Weakening;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,8 @@ import org.junit.jupiter.api.Test;
 @Tag("DDB-5")
 @Tag("DDB-11")
 public abstract class WeakeningContract extends ContractTest {
-  private static final int ROUNDS = 30;
+  private static final int ROUNDS = 150;
+  private static final int FEW_ROUNDS = 10;
   private static final EntryKey A = key("p", "a");
   private static final EntryKey B = key("q", "b");
   private static final EntryKey DERIVED = key("derived", "a");
@@ -82,32 +83,35 @@ public abstract class WeakeningContract extends ContractTest {
    * Repeats a check, given the last acknowledged version, while rising versions commit and version
    * -1 is rejected.
    */
-  private void checkDuringWrites(IntConsumer check) {
+  private void checkDuringWrites(IntConsumer check) throws Exception {
     write(0);
     AtomicInteger acknowledged = new AtomicInteger();
-    CompletableFuture<Void> writer =
-        CompletableFuture.runAsync(
-            () -> {
-              for (int version = 1; version <= ROUNDS; version++) {
-                assertInstanceOf(
-                    CommitOutcome.Mismatch.class,
-                    commit(
-                        table.at(),
-                        put(Spaces.ITEMS, A, -1),
-                        put(Spaces.FIRST_INDEX, DERIVED, -1).ownedBy(A),
-                        Change.check(table.id(), Spaces.ITEMS, B, Expectation.absent())));
-                write(version);
-                acknowledged.set(version);
-              }
-            });
-    do {
-      check.accept(acknowledged.get());
-    } while (!writer.isDone());
-    writer.join();
+    try (Observers reader =
+        new Observers(work(), 1, Pauses.NONE, number -> check.accept(acknowledged.get()))) {
+      repeat(
+          ROUNDS,
+          round ->
+              reader.write(
+                  () -> {
+                    writeRejected();
+                    write(round + 1);
+                    acknowledged.set(round + 1);
+                  }));
+    }
+  }
+
+  private void writeRejected() {
+    assertInstanceOf(
+        CommitOutcome.Mismatch.class,
+        commit(
+            table.at(),
+            put(Spaces.ITEMS, A, -1),
+            put(Spaces.FIRST_INDEX, DERIVED, -1).ownedBy(A),
+            Change.check(table.id(), Spaces.ITEMS, B, Expectation.absent())));
   }
 
   @Test
-  void returnsOnlyCommittedEntriesInPages() {
+  void returnsOnlyCommittedEntriesInPages() throws Exception {
     RangeRequest all =
         new RangeRequest(
             table.at(),
@@ -137,7 +141,7 @@ public abstract class WeakeningContract extends ContractTest {
   }
 
   @Test
-  void ordersDerivedEntriesWithTheirOwner() {
+  void ordersDerivedEntriesWithTheirOwner() throws Exception {
     checkDuringWrites(
         acknowledged -> {
           List<Integer> seen =
@@ -172,10 +176,19 @@ public abstract class WeakeningContract extends ContractTest {
   }
 
   @Test
-  void checksEntriesThatHaveNoOwner() {
+  void checksEntriesThatHaveNoOwner() throws Exception {
     for (int space : List.of(Spaces.TOKENS, Spaces.WATERMARKS, Spaces.STREAM)) {
-      Change insert = Change.put(table.id(), space, A, Expectation.absent(), text("1"));
-      assertEquals(1, race(insert, insert), "[DDB-4/primary] one of two concurrent inserts wins");
+      repeat(
+          FEW_ROUNDS,
+          round -> {
+            Change insert =
+                Change.put(
+                    table.id(), space, key("p", "a" + round), Expectation.absent(), text("1"));
+            assertEquals(
+                1,
+                commitBoth(insert, insert),
+                "[DDB-4/primary] one of two concurrent inserts wins");
+          });
     }
   }
 
@@ -189,26 +202,33 @@ public abstract class WeakeningContract extends ContractTest {
   }
 
   @Test
-  void deletesOnlyTheQueueVersionThatWasRead() {
+  void deletesOnlyTheQueueVersionThatWasRead() throws Exception {
     write(0);
-    for (int version = 1; version <= ROUNDS; version++) {
-      Change consume = consume();
-      assertNotEquals(0, race(consume, put(Spaces.DIRTY, A, version)));
-      assertInstanceOf(CommitOutcome.Mismatch.class, commit(table.at(), consume));
-      Entry queued = read(table.at(), Spaces.DIRTY, A);
-      assertNotNull(queued, "[RT-5/queue-version] a consumer's delete leaves a newer version");
-      assertEquals(version, version(queued));
-    }
+    repeat(
+        ROUNDS,
+        round -> {
+          int version = round + 1;
+          Change consume = consume();
+          assertNotEquals(0, commitBoth(consume, put(Spaces.DIRTY, A, version)));
+          assertInstanceOf(CommitOutcome.Mismatch.class, commit(table.at(), consume));
+          Entry queued = read(table.at(), Spaces.DIRTY, A);
+          assertNotNull(queued, "[RT-5/queue-version] a consumer's delete leaves a newer version");
+          assertEquals(version, version(queued));
+        });
   }
 
   @Test
-  void deliversQueueEntryAsDeclared() {
-    write(1);
-    long consumers = race(consume(), consume());
-    assertTrue(
-        consumers == 1 || (consumers == 2 && declares(Weakening.AT_LEAST_ONCE_QUEUES)),
-        "[RT-5/queue-delivery] " + consumers + " consumers deleted one entry");
-    assertNull(read(table.at(), Spaces.DIRTY, A));
+  void deliversQueueEntryAsDeclared() throws Exception {
+    repeat(
+        FEW_ROUNDS,
+        round -> {
+          write(round);
+          long consumers = commitBoth(consume(), consume());
+          assertTrue(
+              consumers == 1 || (consumers == 2 && declares(Weakening.AT_LEAST_ONCE_QUEUES)),
+              "[RT-5/queue-delivery] " + consumers + " consumers deleted one entry");
+          assertNull(read(table.at(), Spaces.DIRTY, A));
+        });
   }
 
   @Test
@@ -236,10 +256,9 @@ public abstract class WeakeningContract extends ContractTest {
   }
 
   /** Commits two changes concurrently and returns how many were applied. */
-  private long race(Change first, Change second) {
-    CompletableFuture<CommitOutcome> other =
-        CompletableFuture.supplyAsync(() -> commit(table.at(), first));
-    return Stream.of(commit(table.at(), second), other.join())
+  private long commitBoth(Change first, Change second) throws Exception {
+    return race("two commits", 2, caller -> () -> commit(table.at(), caller == 0 ? first : second))
+        .stream()
         .filter(CommitOutcome.Applied.class::isInstance)
         .count();
   }

@@ -16,6 +16,7 @@ final class TckReport {
     PROVED("Proved, as far as these tests reach"),
     NOT_APPLICABLE("Not applicable"),
     NOT_OBSERVED("Not observed"),
+    INCONCLUSIVE("INCONCLUSIVE, for lack of work"),
     FAILED("FAILED");
 
     private final String title;
@@ -56,16 +57,23 @@ final class TckReport {
   @Override
   public synchronized String toString() {
     Set<String> failed = contractsIn(Section.FAILED);
+    Set<String> inconclusive = new TreeSet<>(contractsIn(Section.INCONCLUSIVE));
+    inconclusive.removeAll(failed);
+    Set<String> proved = new TreeSet<>(contractsIn(Section.PROVED));
+    proved.removeAll(failed);
+    proved.removeAll(inconclusive);
     StringJoiner text = new StringJoiner("\n", "TCK report for " + backend + "\n", "\n");
     sections.forEach(
         (section, contracts) -> {
-          text.add(section.title + ":");
+          if (section != Section.PROVED || !proved.isEmpty()) {
+            text.add(section.title + ":");
+          }
           contracts.forEach(
               (contract, details) -> {
                 if (section != Section.PROVED) {
                   details.forEach(
                       detail -> text.add("  " + contract + ": " + detail.replace("\n", "\n  ")));
-                } else if (!failed.contains(contract)) {
+                } else if (proved.contains(contract)) {
                   text.add(
                       "  %s (%d passed): %s"
                           .formatted(contract, details.size(), Contracts.text(contract)));
@@ -76,16 +84,29 @@ final class TckReport {
     caveats.forEach(text::add);
     if (Contracts.isBusy()) {
       text.add("Prompt answers were allowed ten times as long as the contract says.");
-      text.add("Tests that are limited by time got one second.");
+      text.add("The longest tests got one second. For a verdict, run without stillpoint.tck.busy.");
+    } else if (!inconclusive.isEmpty()) {
+      text.add("For a verdict, use an idle machine or raise stillpoint.tck.workSeconds.");
     }
     Set<String> notRun = new TreeSet<>(contractsIn(Section.NOT_OBSERVED));
     notRun.removeAll(contractsIn(Section.PROVED));
     notRun.removeAll(failed);
-    String verdict = failed.isEmpty() ? "No test failed." : "FAILED: " + failed + ".";
+    notRun.removeAll(inconclusive);
     String omissions = notRun.isEmpty() ? "" : " Did not run at all: " + notRun + ".";
     String sample =
         Contracts.isSample() ? " This was a sample, which is likely to miss a race." : "";
-    return text.add(verdict + omissions + sample).toString();
+    return text.add(verdict(failed, inconclusive) + omissions + sample).toString();
+  }
+
+  private static String verdict(Set<String> failed, Set<String> inconclusive) {
+    StringJoiner verdict = new StringJoiner(" ").setEmptyValue("No test failed.");
+    if (!failed.isEmpty()) {
+      verdict.add("FAILED: " + failed + ".");
+    }
+    if (!inconclusive.isEmpty()) {
+      verdict.add("INCONCLUSIVE: " + inconclusive + ".");
+    }
+    return verdict.toString();
   }
 
   private Set<String> contractsIn(Section section) {

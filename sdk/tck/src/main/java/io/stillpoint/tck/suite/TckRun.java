@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -136,7 +137,9 @@ final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback 
 
   @Override
   public void testSuccessful(ExtensionContext test) {
-    record(test, TckReport.Section.PROVED, test.getUniqueId());
+    if (!recordShortfalls(test)) {
+      record(test, TckReport.Section.PROVED, test.getUniqueId());
+    }
     if (test.getRequiredTestInstance() instanceof ContractTest passed) {
       passed.unobserved().forEach(feature -> record(test, TckReport.Section.NOT_OBSERVED, feature));
     }
@@ -144,6 +147,9 @@ final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback 
 
   @Override
   public void testAborted(ExtensionContext test, Throwable cause) {
+    if (recordShortfalls(test)) {
+      return;
+    }
     String reason = String.valueOf(cause.getMessage());
     record(
         test, TckReport.Section.NOT_OBSERVED, reason.replaceFirst(".*not (observable|run): ", ""));
@@ -153,6 +159,21 @@ final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback 
   public void testFailed(ExtensionContext test, Throwable cause) {
     String message = Objects.toString(cause.getMessage(), cause.toString());
     record(test, TckReport.Section.FAILED, test.getRequiredTestMethod().getName() + ": " + message);
+  }
+
+  /** Records the work that a test lacks for a verdict, and returns whether it lacks any. */
+  private static boolean recordShortfalls(ExtensionContext test) {
+    List<String> shortfalls =
+        test.getRequiredTestInstance() instanceof ContractTest ended
+            ? ended.shortfalls()
+            : List.of();
+    for (String shortfall : shortfalls) {
+      record(
+          test,
+          TckReport.Section.INCONCLUSIVE,
+          test.getRequiredTestMethod().getName() + ": " + shortfall);
+    }
+    return !shortfalls.isEmpty();
   }
 
   private static void record(ExtensionContext test, TckReport.Section section, String detail) {
