@@ -13,7 +13,9 @@ import io.stillpoint.cassandra.CassandraInstances;
 import io.stillpoint.cassandra.Settings;
 import io.stillpoint.cassandra.cql.Interceptor;
 import io.stillpoint.fixtures.cassandra.CassandraTestServer;
+import io.stillpoint.tck.bundle.PreviousJar;
 import io.stillpoint.tck.harness.BackendUnderTest;
+import io.stillpoint.tck.harness.PreviousVersion;
 import io.stillpoint.tck.harness.SnapshotBehavior;
 import io.stillpoint.tck.harness.Weakening;
 import java.time.Duration;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Adapts the Cassandra backend to the TCK. Tests share a keyspace because DDL is slow; clearing its
@@ -91,6 +94,14 @@ record CassandraUnderTest(String keyspace) implements BackendUnderTest {
   @Override
   public Comparator<Bytes> partitionOrder() {
     return Comparator.comparing(Bytes::sha256);
+  }
+
+  @Override
+  public Optional<PreviousVersion> previousVersion() {
+    return PreviousJar.fromProperty(
+        config().stream()
+            .map(line -> line.split("=", 2))
+            .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1])));
   }
 
   @Override

@@ -10,8 +10,10 @@ import io.stillpoint.fixtures.mongodb.MongoTestServer;
 import io.stillpoint.mongodb.MongoInstance;
 import io.stillpoint.mongodb.MongoInstances;
 import io.stillpoint.mongodb.Settings;
+import io.stillpoint.tck.bundle.PreviousJar;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.Contracts;
+import io.stillpoint.tck.harness.PreviousVersion;
 import io.stillpoint.tck.harness.SnapshotBehavior;
 import io.stillpoint.tck.harness.SnapshotBehavior.Ending;
 import io.stillpoint.tck.harness.SnapshotHooks;
@@ -105,6 +107,12 @@ final class MongoUnderTest implements BackendUnderTest {
   @Override
   public Opener opener() {
     return opener(Duration.ZERO);
+  }
+
+  @Override
+  public Optional<PreviousVersion> previousVersion() {
+    return PreviousJar.fromProperty(
+        Map.of("instance", "tck", "uri", uri, "database", database.getName()));
   }
 
   @Override

@@ -10,9 +10,11 @@ import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.PostgresInstance;
 import io.stillpoint.postgres.Settings;
 import io.stillpoint.postgres.TestAddresses;
+import io.stillpoint.tck.bundle.PreviousJar;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.Folders;
 import io.stillpoint.tck.harness.PausePoint;
+import io.stillpoint.tck.harness.PreviousVersion;
 import io.stillpoint.tck.harness.SnapshotBehavior;
 import io.stillpoint.tck.harness.SnapshotHooks;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -142,6 +145,18 @@ final class PostgresUnderTest implements BackendUnderTest {
     List<String> names = databases();
     String mark = folder.resolve("mark").toString();
     return () -> open(settings(port, names, Path.of(mark)), names.get(0));
+  }
+
+  @Override
+  public Optional<PreviousVersion> previousVersion() {
+    Map<String, String> settings =
+        new HashMap<>(Map.of("instance", "tck", "user", "postgres", "host", "localhost"));
+    settings.put("port", "" + TestServer.port());
+    settings.put("database", database);
+    if (catalog != null) {
+      settings.put("catalogDatabase", catalog);
+    }
+    return PreviousJar.fromProperty(settings);
   }
 
   @Override

@@ -8,9 +8,11 @@ import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteInstance;
+import io.stillpoint.tck.bundle.PreviousJar;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.Folders;
 import io.stillpoint.tck.harness.PausePoint;
+import io.stillpoint.tck.harness.PreviousVersion;
 import io.stillpoint.tck.harness.SnapshotBehavior;
 import io.stillpoint.tck.harness.SnapshotHooks;
 import java.io.IOException;
@@ -25,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.sqlite.SQLiteJDBCLoader;
 
 /** Provides the TCK with a SQLite instance, in a temporary folder or in memory. */
-final class SqliteUnderTest implements BackendUnderTest {
+public final class SqliteUnderTest implements BackendUnderTest {
   /** Snapshots of a file database block no writers and survive table and index deletion. */
   private static final SnapshotBehavior IN_A_FILE =
       SnapshotBehavior.builder().withHooks().keyOrdered().build();
@@ -44,7 +46,7 @@ final class SqliteUnderTest implements BackendUnderTest {
     this.folder = folder;
   }
 
-  static SqliteUnderTest file() throws IOException {
+  public static SqliteUnderTest file() throws IOException {
     return new SqliteUnderTest(Files.createTempDirectory("stillpoint-tck"));
   }
 
@@ -130,6 +132,12 @@ final class SqliteUnderTest implements BackendUnderTest {
   @Override
   public Optional<Path> folder() {
     return Optional.ofNullable(folder);
+  }
+
+  @Override
+  public Optional<PreviousVersion> previousVersion() {
+    return PreviousJar.fromProperty(
+        Map.of("instance", "tck", "path", folder.resolve("tck.db").toString()));
   }
 
   @Override

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Defects of the four kinds that ordinary tests miss. {@link DetectionRateTest} requires the TCK to
- * find each in every run.
+ * Defects of the kinds that ordinary tests miss. {@link DetectionRateTest} requires the TCK to find
+ * each in every run.
  */
 final class ElusiveMutants {
   private static final String STORAGE = "hooks/RocksStorage.java";
@@ -14,7 +14,7 @@ final class ElusiveMutants {
   private ElusiveMutants() {}
 
   static List<Mutant> all() {
-    return Stream.of(extremes(), fastPaths(), twoInstances(), silentChecks())
+    return Stream.of(extremes(), fastPaths(), upgrades(), twoInstances(), silentChecks())
         .flatMap(List::stream)
         .toList();
   }
@@ -106,6 +106,29 @@ final class ElusiveMutants {
                 "Optional<StoredTable> found = records.get(table); if (found == null) {"
                     + " found = call(deadline, () -> find(latest, table)); records.put(table, found); }"
                     + " return found;"));
+  }
+
+  /** Each of these versions agrees with itself. */
+  private static List<Mutant> upgrades() {
+    String upgrade = "Upgrades#readsAndChangesDataOfPreviousVersion";
+    return List.of(
+        ofRocks("a new version encodes sort keys differently", upgrade, "VEND-2/upgrade")
+            .edit(
+                STORAGE,
+                "key.joined()",
+                "new EntryKey(key.partition(), Bytes.utf8(\"s\").concat(key.sort())).joined()")
+            .edit(
+                STORAGE,
+                "if (range.segment() == null ||",
+                "key = new EntryKey(key.partition(), key.sort().slice(1, key.sort().length())); if (range.segment() == null ||"),
+        ofRocks("a new version stores only the change log elsewhere", upgrade, "VEND-2/upgrade")
+            .edit(STORAGE, "putInt(space)", "putInt(space == 6 ? 7 : space)"),
+        ofRocks(
+                "a new version reads both formats of a definition, but writes the new one",
+                "Upgrades#leavesDataThatPreviousVersionReads",
+                "VEND-2/rollback")
+            .edit(STORAGE, "Collectors.joining(\",\")", "Collectors.joining(\";\")")
+            .edit(STORAGE, "parts[4].split(\",\")", "parts[4].split(\"[,;]\")"));
   }
 
   private static List<Mutant> twoInstances() {

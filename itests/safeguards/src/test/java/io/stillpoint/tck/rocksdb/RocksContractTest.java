@@ -3,6 +3,7 @@ package io.stillpoint.tck.rocksdb;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.Folders;
+import io.stillpoint.tck.harness.PreviousVersion;
 import io.stillpoint.tck.harness.SnapshotBehavior;
 import io.stillpoint.tck.suite.BackendTck;
 import java.io.IOException;
@@ -48,6 +49,11 @@ class RocksContractTest extends BackendTck {
     }
 
     @Override
+    public Optional<PreviousVersion> previousVersion() {
+      return Optional.of(new Unmutated(Path.of(path)));
+    }
+
+    @Override
     public SnapshotBehavior snapshotBehavior() {
       return SnapshotBehavior.builder().keyOrdered().build();
     }
@@ -55,6 +61,27 @@ class RocksContractTest extends BackendTck {
     @Override
     public void close() throws IOException {
       Folders.delete(Path.of(path));
+    }
+  }
+
+  /** The previous version of a mutant is the backend as the TCK's own class loader has it. */
+  private record Unmutated(Path folder) implements PreviousVersion {
+    @Override
+    public BackendUnderTest.Instance open() throws IOException {
+      try {
+        Class<?> original =
+            BackendTck.class.getClassLoader().loadClass(RocksStorage.class.getName());
+        var constructor = original.getDeclaredConstructor(Path.class);
+        constructor.setAccessible(true);
+        return (BackendUnderTest.Instance) constructor.newInstance(folder);
+      } catch (ReflectiveOperationException e) {
+        throw new IOException(e);
+      }
+    }
+
+    @Override
+    public boolean hasSameSchema() {
+      return true;
     }
   }
 }

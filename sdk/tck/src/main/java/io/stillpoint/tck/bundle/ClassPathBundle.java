@@ -13,9 +13,9 @@ import org.osgi.framework.Constants;
  * A bundle on the test class path.
  *
  * @param location the URL of its jar
- * @param exports its Export-Package header
+ * @param headers those of its manifest
  */
-record ClassPathBundle(String location, String exports) {
+record ClassPathBundle(String location, Attributes headers) {
   static ClassPathBundle find(String symbolicName) throws IOException {
     for (URL manifest :
         Collections.list(
@@ -24,8 +24,7 @@ record ClassPathBundle(String location, String exports) {
         Attributes headers = new Manifest(in).getMainAttributes();
         if (symbolicName.equals(headers.getValue(Constants.BUNDLE_SYMBOLICNAME))) {
           return new ClassPathBundle(
-              manifest.getPath().replace("!/" + JarFile.MANIFEST_NAME, ""),
-              headers.getValue(Constants.EXPORT_PACKAGE));
+              manifest.getPath().replace("!/" + JarFile.MANIFEST_NAME, ""), headers);
         }
       }
     }

@@ -5,6 +5,7 @@ import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.Contracts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +67,7 @@ public final class TestFramework {
             "org.osgi.service.component",
             "org.osgi.util.promise",
             "org.osgi.util.function")) {
-      packages.add(ClassPathBundle.find(bundle).exports());
+      packages.add(ClassPathBundle.find(bundle).headers().getValue(Constants.EXPORT_PACKAGE));
     }
     return packages.toString();
   }
@@ -94,7 +95,7 @@ public final class TestFramework {
   /**
    * Configures the instance as a file in {@code etc/} would. The instance starts asynchronously.
    *
-   * @param settings the keys and values, except {@code instance}
+   * @param settings the keys and values; {@code instance} is optional
    */
   public void configure(Map<String, String> settings) throws IOException {
     var capabilities =
@@ -110,7 +111,7 @@ public final class TestFramework {
             .getAttributes()
             .getOrDefault(BackendProperties.CAPABILITY_PID, backend().getSymbolicName());
     Map<String, String> values = new HashMap<>(settings);
-    values.put("instance", INSTANCE);
+    values.putIfAbsent("instance", INSTANCE);
     requireService(ConfigurationAdmin.class)
         .getFactoryConfiguration(pid.toString(), INSTANCE, "?")
         .update(FrameworkUtil.asDictionary(values));
@@ -122,7 +123,7 @@ public final class TestFramework {
    * @return the reason that an operator would see; empty if there is none
    */
   public String awaitStatus(InstanceStatus expected) throws InterruptedException {
-    Deadline deadline = Deadline.after(TIMEOUT);
+    Deadline deadline = Deadline.after(Contracts.timeLimit(TIMEOUT));
     String observed = "no StorageEngine service; check the pid in bnd.bnd";
     while (!deadline.hasPassed()) {
       ServiceReference<?> storage = context().getServiceReference(StorageEngine.class);

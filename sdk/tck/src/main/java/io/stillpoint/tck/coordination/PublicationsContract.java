@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 @Tag("COORD-2")
 public abstract class PublicationsContract extends CoordinationContractTest {
   private static final int PUBLISHERS = 8;
-  private static final Duration MAX_MEDIAN_LATENCY = Contracts.timeLimit(Duration.ofMillis(100));
+  private static final Duration MAX_MEDIAN_LATENCY = Duration.ofMillis(100);
 
   private VersionedRow source(String key) {
     return keyValues().create("source", key, text("1"), defaultDeadline());
@@ -310,18 +310,17 @@ public abstract class PublicationsContract extends CoordinationContractTest {
         });
     List<Long> nanos = new ArrayList<>(race("publications and unrelated writes", callers).get(1));
     Collections.sort(nanos);
+    Duration limit = Contracts.timeLimit(MAX_MEDIAN_LATENCY);
     Duration median = Duration.ofNanos(nanos.get(nanos.size() / 2));
-    if (usesGenericStore() && median.compareTo(MAX_MEDIAN_LATENCY) > 0) {
+    if (usesGenericStore() && median.compareTo(limit) > 0) {
       // This store holds no lock, so the time is that of the backend's ordinary commits.
       noteUnobserved("COORD-8's speed target: the median write took " + median.toMillis() + " ms");
       return;
     }
     require(
         "COORD-8/unrelated",
-        "half of the unrelated writes are done within "
-            + MAX_MEDIAN_LATENCY.toMillis()
-            + " ms each",
-        median.compareTo(MAX_MEDIAN_LATENCY) <= 0,
+        "half of the unrelated writes are done within " + limit.toMillis() + " ms each",
+        median.compareTo(limit) <= 0,
         () -> "half of " + nanos.size() + " took more than " + median.toMillis() + " ms");
   }
 }

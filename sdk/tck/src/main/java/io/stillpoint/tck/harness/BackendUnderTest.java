@@ -114,6 +114,15 @@ public interface BackendUnderTest extends AutoCloseable {
     return Optional.empty();
   }
 
+  /**
+   * Returns the backend's last release on this database, usually from {@code
+   * PreviousJar.fromProperty}. Without one, the report says that {@code UpgradeContract} did not
+   * run.
+   */
+  default Optional<PreviousVersion> previousVersion() {
+    return Optional.empty();
+  }
+
   /** Removes the database. Called after the instance is closed. */
   @Override
   void close() throws IOException;

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
  * stage and on time.
  */
 public final class Commits {
-  private static final Duration GRACE_PERIOD = Contracts.timeLimit(Duration.ofSeconds(1));
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
   private Commits() {}
 
@@ -42,7 +42,8 @@ public final class Commits {
   public static CommitOutcome await(CompletableFuture<CommitOutcome> commit, Deadline deadline) {
     try {
       return commit.get(
-          Math.max(0, deadline.remainingNanos()) + GRACE_PERIOD.toNanos(), TimeUnit.NANOSECONDS);
+          Math.max(0, deadline.remainingNanos()) + Contracts.timeLimit(GRACE_PERIOD).toNanos(),
+          TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       throw ContractAssertions.violation(
           "DDB-12/by-the-deadline",

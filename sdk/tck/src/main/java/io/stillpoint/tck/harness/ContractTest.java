@@ -73,13 +73,18 @@ public abstract class ContractTest {
                         getClass().getName()
                             + " or an enclosing class must implement BackendSource"))
             .backend();
-    instance = backend.open();
+    instance = openFirst();
     if (needsCoordinationStore() && instance.coordination() == null) {
       WithGenericStore generic = new WithGenericStore(backend);
       backend = generic;
       instance = generic.attach(instance);
       coordinationStore().epoch(defaultDeadline());
     }
+  }
+
+  /** Opens the instance with which a test begins, on the empty database. */
+  protected BackendUnderTest.Instance openFirst() throws IOException {
+    return backend.open();
   }
 
   /** Returns whether the coordination store is the server's generic one. */

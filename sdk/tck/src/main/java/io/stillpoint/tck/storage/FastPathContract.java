@@ -55,8 +55,11 @@ public abstract class FastPathContract extends ContractTest {
   /** The number of further keys in a call with several. */
   private static final int NEIGHBORS = 4;
 
+  /** In RocksDB, a read cache that was filled too late showed in about one write of 140. */
   private static final int WRITES = 2_000;
-  private static final int ALTERS = 500;
+
+  /** Such a cache of catalog records showed in about one alter of 90. */
+  private static final int ALTERS = 1_200;
 
   private enum Read {
     ONE_KEY,

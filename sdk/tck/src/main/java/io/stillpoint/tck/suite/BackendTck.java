@@ -14,6 +14,7 @@ import io.stillpoint.tck.coordination.TransferContract;
 import io.stillpoint.tck.durability.CrashContract;
 import io.stillpoint.tck.durability.DiskErrorContract;
 import io.stillpoint.tck.durability.DurabilityContract;
+import io.stillpoint.tck.durability.UpgradeContract;
 import io.stillpoint.tck.harness.BackendSource;
 import io.stillpoint.tck.snapshot.DescriptionContract;
 import io.stillpoint.tck.snapshot.HeldCommitContract;
@@ -110,6 +111,10 @@ public abstract class BackendTck implements BackendSource {
   @Nested
   @Needs(Feature.DURABLE)
   class Durability extends DurabilityContract {}
+
+  @Nested
+  @Needs(Feature.DURABLE)
+  class Upgrades extends UpgradeContract {}
 
   @Nested
   @Needs(Feature.DURABLE)

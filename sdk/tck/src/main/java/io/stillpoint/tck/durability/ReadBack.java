@@ -1,0 +1,180 @@
+package io.stillpoint.tck.durability;
+
+import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
+import static io.stillpoint.tck.harness.ContractAssertions.requireSameList;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.SortRange;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.api.storage.TableState;
+import io.stillpoint.support.concurrent.Stages;
+import io.stillpoint.tck.harness.BackendUnderTest;
+import io.stillpoint.tck.harness.Model;
+import io.stillpoint.tck.snapshot.Drain;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Compares an instance with a model, through every kind of read. Each may use another encoding. */
+final class ReadBack {
+  private static final String ID = "VEND-2/same-data";
+  private static final int PAGE_ENTRIES = 100;
+  private static final int SEGMENTS = 3;
+
+  private final BackendUnderTest.Instance instance;
+  private final StorageEngine storage;
+  private final Comparator<Entry> scanOrder;
+
+  ReadBack(BackendUnderTest.Instance instance, Comparator<Bytes> partitionOrder) {
+    this.instance = instance;
+    storage = instance.storage();
+    scanOrder =
+        Comparator.comparing(
+            Entry::key,
+            Comparator.comparing(EntryKey::partition, partitionOrder)
+                .thenComparing(EntryKey::sort));
+  }
+
+  /** Fails unless the instance has exactly these tables, as the model has them. */
+  void requireTables(Model model, List<TableId> ids) {
+    requireEqual(
+        ID,
+        "the same tables are listed",
+        ids.stream().map(model::table).collect(Collectors.toSet()),
+        storage.tables(Model.deadline()).stream()
+            .filter(table -> table.state() == TableState.LIVE)
+            .collect(Collectors.toSet()));
+    for (TableId id : ids) {
+      StoredTable table = model.table(id);
+      requireEqual(
+          ID,
+          "a table has the same definition",
+          Optional.of(table),
+          storage.describe(id, Model.deadline()));
+      for (int space : table.spaces()) {
+        List<Entry> entries = model.space(id, space).values().stream().sorted(scanOrder).toList();
+        requireKeys(table.at(), space, entries);
+        requireRange(table.at(), space, new KeyRange.OfSpace(null, null), entries);
+        if (space == Spaces.ITEMS || Spaces.isIndex(space)) {
+          requireSegments(table.at(), space, entries);
+        }
+        if (!Spaces.isQueue(space)) {
+          entries.stream()
+              .collect(Collectors.groupingBy(entry -> entry.key().partition()))
+              .values()
+              .forEach(partition -> requirePartition(table.at(), space, partition));
+        }
+      }
+      requireSnapshot(model, table);
+    }
+  }
+
+  private void requireKeys(TableRevision table, int space, List<Entry> entries) {
+    for (int from = 0; from < entries.size(); from += PAGE_ENTRIES) {
+      List<Entry> some = entries.subList(from, Math.min(entries.size(), from + PAGE_ENTRIES));
+      List<ReadKey> keys =
+          some.stream().map(entry -> new ReadKey(table.table(), space, entry.key())).toList();
+      requireSameList(
+          ID,
+          "each entry of space " + space + " is found by its key",
+          some,
+          Stages.await(storage.read(List.of(table), keys, true, Model.deadline())));
+    }
+  }
+
+  private void requireSegments(TableRevision table, int space, List<Entry> entries) {
+    for (int number = 0; number < SEGMENTS; number++) {
+      KeyRange.Segment segment = new KeyRange.Segment(number, SEGMENTS);
+      requireRange(
+          table,
+          space,
+          new KeyRange.OfSpace(null, segment),
+          entries.stream().filter(entry -> segment.contains(entry.key())).toList());
+    }
+  }
+
+  /** Reads the whole partition backward, and all but its ends forward. */
+  private void requirePartition(TableRevision table, int space, List<Entry> entries) {
+    Bytes partition = entries.get(0).key().partition();
+    List<Entry> reversed = new ArrayList<>(entries);
+    Collections.reverse(reversed);
+    requireRange(table, space, new KeyRange.OfPartition(partition, SortRange.ALL, true), reversed);
+    int last = entries.size() - 1;
+    if (last > 1) {
+      SortRange inner = new SortRange(entries.get(1).key().sort(), entries.get(last).key().sort());
+      requireRange(
+          table,
+          space,
+          new KeyRange.OfPartition(partition, inner, false),
+          entries.subList(1, last));
+    }
+  }
+
+  private void requireRange(TableRevision table, int space, KeyRange range, List<Entry> expected) {
+    List<Entry> read = new ArrayList<>();
+    Page page;
+    do {
+      KeyRange rest = read.isEmpty() ? range : after(range, read.get(read.size() - 1).key());
+      page =
+          Stages.await(
+              storage.range(
+                  new RangeRequest(table, space, rest, PAGE_ENTRIES, 1 << 20, Fetch.VALUES, true),
+                  Model.deadline()));
+      read.addAll(page.entries());
+    } while (page.more() && !page.entries().isEmpty() && read.size() <= expected.size());
+    requireSameList(
+        ID, range + " of space " + space + " has the same entries in order", expected, read);
+  }
+
+  private static KeyRange after(KeyRange range, EntryKey last) {
+    if (range instanceof KeyRange.OfPartition query) {
+      SortRange rest =
+          query.backwards() ? query.sorts().before(last.sort()) : query.sorts().after(last.sort());
+      return new KeyRange.OfPartition(query.partition(), rest, query.backwards());
+    }
+    return new KeyRange.OfSpace(last.next(), range.segment());
+  }
+
+  private void requireSnapshot(Model model, StoredTable table) {
+    SnapshotEngine snapshots = instance.snapshots();
+    if (snapshots == null || storage.limits().permits() == 0) {
+      return;
+    }
+    try (TableSnapshot snapshot =
+        snapshots.openTableSnapshot(table.account(), table.name(), Model.deadline())) {
+      requireEqual(ID, "a snapshot has the same definition", table, snapshot.table());
+      requireSameList(
+          ID,
+          "a snapshot has the same index entries",
+          List.copyOf(model.space(table.id(), Spaces.FIRST_INDEX).values()),
+          sorted(Drain.all(snapshot.entries(Spaces.FIRST_INDEX), "the index")));
+      boolean keyOrdered = snapshot.keyOrdered();
+      List<Entry> items = Drain.all(snapshot.items(), "items");
+      requireSameList(
+          ID,
+          "a snapshot has the same items",
+          List.copyOf(model.space(table.id(), Spaces.ITEMS).values()),
+          keyOrdered ? items : sorted(items));
+    }
+  }
+
+  private static List<Entry> sorted(List<Entry> entries) {
+    return entries.stream().sorted(Comparator.comparing(Entry::key)).toList();
+  }
+}
