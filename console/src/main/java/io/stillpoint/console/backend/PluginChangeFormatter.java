@@ -13,7 +13,10 @@ final class PluginChangeFormatter {
   /** Renders an install or update, and fails the command if an instance is not serving. */
   static String renderOrFail(PluginChange change, OutputFormat output) {
     String report = output.render(change, PluginChangeFormatter::format);
-    if (!change.notServing().isEmpty()) {
+    if (change.kind() == PluginChange.Kind.DEFERRED) {
+      throw CommandException.failedWithOutput(
+          report, "The change is saved, but not in effect. Restart this server.");
+    } else if (!change.notServing().isEmpty()) {
       throw CommandException.failedWithOutput(
           report,
           "%s %s remains installed, but these instances are not serving: %s. Run instance:diag %s."

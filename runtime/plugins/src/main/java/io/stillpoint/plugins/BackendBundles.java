@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
@@ -72,6 +73,15 @@ public final class BackendBundles {
   /** Finds the bundle that reads the configurations of a factory PID. */
   public Optional<BackendBundle> withPid(String pid) {
     return all().stream().filter(each -> each.pid().equals(pid)).findAny();
+  }
+
+  /** Returns the names of the configured instances of all backends in a bundle. */
+  public List<String> instanceNames(Bundle bundle) {
+    return BackendBundle.declaredBy(bundle).stream()
+        .flatMap(backend -> configured(backend).stream())
+        .map(ConfiguredInstance::instance)
+        .distinct()
+        .toList();
   }
 
   /** Returns the configured instances of a backend, whether or not its bundle is active. */

@@ -10,7 +10,7 @@ import java.util.Objects;
  * @param bundle the symbolic name
  * @param backend the backend name
  * @param before the previous version; empty after an install
- * @param after the current version; empty after an uninstall
+ * @param after the current version, or the deferred one; empty after an uninstall
  * @param serving the bundle's instances that are serving now
  * @param notServing the instances that did not serve in time after an install or update; the note
  *     says why
@@ -21,6 +21,7 @@ import java.util.Objects;
  * @param note further information for the operator; may be empty
  */
 public record PluginChange(
+    Kind kind,
     String bundle,
     String backend,
     String before,
@@ -32,7 +33,18 @@ public record PluginChange(
     int callsParked,
     Duration pause,
     String note) {
+  /** What has happened to the bundle. */
+  public enum Kind {
+    UNCHANGED,
+    INSTALLED,
+    UPDATED,
+    UNINSTALLED,
+    /** The bundle is stuck, so the change is only saved for the server's next start. */
+    DEFERRED
+  }
+
   public PluginChange {
+    Objects.requireNonNull(kind, "kind");
     Objects.requireNonNull(bundle, "bundle");
     Objects.requireNonNull(backend, "backend");
     Objects.requireNonNull(before, "before");
@@ -45,28 +57,32 @@ public record PluginChange(
 
   /** Describes a change that has suspended no request. */
   public static PluginChange withoutPause(
-      String bundle, String backend, String before, String after) {
+      Kind kind, String bundle, String backend, String before, String after) {
     return new PluginChange(
-        bundle, backend, before, after, List.of(), List.of(), 0, 0, 0, Duration.ZERO, "");
+        kind, bundle, backend, before, after, List.of(), List.of(), 0, 0, 0, Duration.ZERO, "");
   }
 
   /** Returns a sentence that names the action, the bundle and its versions. */
   public String headline() {
-    if (before.equals(after) && pause.isZero()) {
-      return after.isEmpty()
-          ? bundle + " is not installed."
-          : "%s remains at %s.".formatted(bundle, after);
-    } else if (after.isEmpty()) {
-      return "Uninstalled %s %s.".formatted(bundle, before);
-    }
-    return before.isEmpty()
-        ? "Installed %s %s.".formatted(bundle, after)
-        : "Updated %s from %s to %s.".formatted(bundle, before, after);
+    return switch (kind) {
+      case UNCHANGED ->
+          after.isEmpty()
+              ? bundle + " is not installed."
+              : "%s remains at %s.".formatted(bundle, after);
+      case INSTALLED -> "Installed %s %s.".formatted(bundle, after);
+      case UPDATED -> "Updated %s from %s to %s.".formatted(bundle, before, after);
+      case UNINSTALLED -> "Uninstalled %s %s.".formatted(bundle, before);
+      case DEFERRED ->
+          after.isEmpty()
+              ? "This server's next start removes %s.".formatted(bundle)
+              : "This server's next start loads %s %s.".formatted(bundle, after);
+    };
   }
 
   /** Returns a copy with a sentence appended to the note. */
   public PluginChange withNote(String addition) {
     return new PluginChange(
+        kind,
         bundle,
         backend,
         before,
@@ -83,6 +99,7 @@ public record PluginChange(
   /** Returns a copy with the given instance names. */
   public PluginChange withInstances(List<String> nowServing, List<String> nowNotServing) {
     return new PluginChange(
+        kind,
         bundle,
         backend,
         before,

@@ -24,7 +24,8 @@ public interface Plugins {
   void stop(String backend);
 
   /**
-   * Starts a bundle if it is stopped, and waits up to 10 seconds for its configured instances.
+   * Starts a bundle if it is stopped, and waits up to {@code rollout.startMillis} for its
+   * configured instances.
    *
    * @return the instances that are not serving yet
    */
@@ -58,4 +59,7 @@ public interface Plugins {
 
   /** Returns the rejected changes to {@code deploy/}, ordered by file name. */
   List<RejectedFile> rejectedFiles();
+
+  /** Returns the bundles that hang in a start or stop. Does not block. */
+  List<StuckPlugin> stuck();
 }

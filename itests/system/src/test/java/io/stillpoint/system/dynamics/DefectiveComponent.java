@@ -36,6 +36,12 @@ public final class DefectiveComponent {
   public static final String HANGS_STOPPING = "hangsStopping";
   public static final String ACTIVATOR_HANGS_STARTING = "activatorHangsStarting";
   public static final String ACTIVATOR_HANGS_STOPPING = "activatorHangsStopping";
+  public static final String HANGS_OPENING = "hangsOpening";
+
+  // An interrupt ends these. A database is opened on a thread of the bundle.
+  public static final String SLEEPS_STARTING = "sleepsStarting";
+  public static final String SLEEPS_STOPPING = "sleepsStopping";
+  public static final String SLEEPS_OPENING = "sleepsOpening";
 
   /** Agrees with itself, but does not find the sort keys that other versions wrote. */
   public static final String RECODES_SORT_KEYS = "recodesSortKeys";
@@ -106,6 +112,18 @@ public final class DefectiveComponent {
       settings.put("port", "1");
     }
     hangIf(HANGS_STARTING, context);
+    sleepIf(SLEEPS_STARTING);
+    if (defect.equals(HANGS_OPENING) || defect.equals(SLEEPS_OPENING)) {
+      new Thread(
+              () -> {
+                hangIf(HANGS_OPENING, context);
+                sleepIf(SLEEPS_OPENING);
+              },
+              "opening")
+          .start();
+      real = null;
+      return;
+    }
     real =
         Class.forName(header(context, COMPONENT_HEADER))
             .getConstructor(BundleContext.class, Map.class)
@@ -145,9 +163,19 @@ public final class DefectiveComponent {
 
   void deactivate() throws ReflectiveOperationException {
     hangIf(HANGS_STOPPING, context);
+    sleepIf(SLEEPS_STOPPING);
+    if (real == null) {
+      return;
+    }
     Method deactivate = real.getClass().getSuperclass().getDeclaredMethod("deactivate");
     deactivate.setAccessible(true);
     deactivate.invoke(real);
+  }
+
+  private void sleepIf(String sleeping) {
+    while (defect.equals(sleeping) && !Thread.interrupted()) {
+      LockSupport.park();
+    }
   }
 
   private static void hangIf(String defect, BundleContext context) {

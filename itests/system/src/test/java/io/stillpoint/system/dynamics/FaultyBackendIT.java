@@ -163,15 +163,12 @@ class FaultyBackendIT {
           completed + " requests to the healthy backend completed during the hang");
       lift(hanging);
       String blocked = stopped.get(60, TimeUnit.SECONDS);
-      assertTrue(
-          blocked.matches(
-              "com\\.example\\.blocking failed to stop: com\\.example\\.blocking has been "
-                  + "blocked in its stop for \\d+ s; restart the server to release its resources\\."),
+      assertEquals(
+          "com.example.blocking 1.0.0 hangs while stopping. Restart the server to release its resources.",
           blocked);
       assertEquals(
-          "com.example.blocking 1.0.0 could not be uninstalled: com.example.blocking is "
-              + "still blocked in its start or stop.",
-          rejection(plugins -> plugins.uninstall("blocking")));
+          "This server's next start removes com.example.blocking.",
+          plugins().uninstallHere("blocking").call("headline"));
       healthy.awaitAcknowledged();
       healthy.stop();
       healthy.assertNoErrors();

@@ -22,6 +22,10 @@ record PluginControl(FelixServer server) {
     return change("uninstall", backend, false, false);
   }
 
+  ServiceHandle uninstallHere(String backend) {
+    return change("uninstall", backend, false, true);
+  }
+
   void stop(String backend) {
     ServiceHandle.of(server.context(), PACKAGE + "Plugins").call("stop", backend);
   }

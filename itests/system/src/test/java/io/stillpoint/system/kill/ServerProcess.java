@@ -29,7 +29,9 @@ public final class ServerProcess implements AutoCloseable {
   /** A server that is still starting says why in its output, which the failure includes. */
   private static final long START_SECONDS = 180;
 
-  private static final long STOP_SECONDS = 20;
+  /** Outlasts the wait of a server for a stuck bundle. */
+  private static final long STOP_SECONDS = 60;
+
   private static final long DUMP_SECONDS = 5;
 
   /** Prefix of the banner line that shows the endpoint. */

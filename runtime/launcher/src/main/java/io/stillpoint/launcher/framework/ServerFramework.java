@@ -10,6 +10,7 @@ import io.stillpoint.plugins.jar.StartupBundles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,15 +39,19 @@ public final class ServerFramework {
   private final Framework framework;
   private final StartupSettings startupSettings;
   private final List<BundleFile> bundles;
+  private final List<BundleFile> shipped;
   private final int startLevel;
   private final FrameworkMonitor monitor = new FrameworkMonitor();
+  private final List<Bundle> started = new ArrayList<>();
   private volatile boolean startTimedOut;
 
   private ServerFramework(
       Framework framework,
       StartupSettings startupSettings,
       List<BundleFile> bundles,
+      List<BundleFile> shipped,
       int startLevel) {
+    this.shipped = shipped;
     this.framework = framework;
     this.startupSettings = startupSettings;
     this.bundles = bundles;
@@ -84,7 +89,11 @@ public final class ServerFramework {
     int highest =
         distribution.bundles().stream().mapToInt(BundleFile::startLevel).max().orElseThrow();
     return new ServerFramework(
-        new FrameworkFactory().newFramework(properties), startupSettings, bundles, highest);
+        new FrameworkFactory().newFramework(properties),
+        startupSettings,
+        bundles,
+        distribution.bundles(),
+        highest);
   }
 
   private static Map<String, String> folderProperties(DataFolder folder) {
@@ -130,8 +139,8 @@ public final class ServerFramework {
   }
 
   /**
-   * Installs and starts all bundles, returning early if shutdown begins. Their services may appear
-   * later; see {@link Readiness}.
+   * Installs all bundles and starts the shipped ones, returning early if shutdown begins. Their
+   * services may appear later; see {@link Readiness}.
    *
    * @throws LaunchException if a bundle fails to install or start, the configuration cannot be
    *     loaded, or the time limit passes
@@ -174,10 +183,8 @@ public final class ServerFramework {
 
   /** Checks the bundle states directly, because error events arrive asynchronously. */
   private void checkStarted() throws LaunchException {
-    for (Bundle bundle : framework.getBundleContext().getBundles()) {
-      boolean fragment =
-          (bundle.adapt(BundleRevision.class).getTypes() & BundleRevision.TYPE_FRAGMENT) != 0;
-      if (!fragment && (bundle.getState() & (Bundle.INSTALLED | Bundle.RESOLVED)) != 0) {
+    for (Bundle bundle : started) {
+      if ((bundle.getState() & (Bundle.INSTALLED | Bundle.RESOLVED)) != 0) {
         try {
           // Retry to obtain the exception.
           bundle.start(Bundle.START_TRANSIENT);
@@ -189,13 +196,16 @@ public final class ServerFramework {
     }
   }
 
-  private static void install(BundleContext context, BundleFile file) throws LaunchException {
+  private void install(BundleContext context, BundleFile file) throws LaunchException {
     try {
       Bundle bundle = context.installBundle(file.jar().toUri().toString());
       bundle.adapt(BundleStartLevel.class).setStartLevel(file.startLevel());
-      if ((bundle.adapt(BundleRevision.class).getTypes() & BundleRevision.TYPE_FRAGMENT) == 0) {
+      // The plugins bundle starts added backends, so that one that hangs cannot block the shell.
+      if (shipped.contains(file)
+          && (bundle.adapt(BundleRevision.class).getTypes() & BundleRevision.TYPE_FRAGMENT) == 0) {
         // The start level is still 0, so this only marks the bundle for starting.
         bundle.start(Bundle.START_ACTIVATION_POLICY);
+        started.add(bundle);
       }
     } catch (BundleException e) {
       throw failed(file.jar() + " cannot be installed: " + oneLine(e));

@@ -231,6 +231,11 @@ public final class ConfigurationReconciler implements ConfigurationFiles {
         .orElse(Optional.of("'" + instance + "' has not started; see the server log."));
   }
 
+  /** Runs a pass, after any that is under way. */
+  public void reconcileNow() {
+    reconcile();
+  }
+
   /** See {@link DeploymentTarget#finishStart}. */
   public void finishStart(Runnable beforeReady) {
     if (starting) {

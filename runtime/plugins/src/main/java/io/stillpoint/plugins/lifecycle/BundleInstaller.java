@@ -5,10 +5,12 @@ import io.stillpoint.engine.admin.InstanceControl.Instance;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.PluginActivity.Step;
 import io.stillpoint.plugins.PluginChange;
+import io.stillpoint.plugins.PluginChange.Kind;
 import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.plugins.lifecycle.BundleLifecycle.Outcome;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
@@ -54,12 +56,32 @@ final class BundleInstaller {
     return describe(((BundlePlan.LeaveAbsent) plan).bundle());
   }
 
+  boolean isStuck(String symbolicName) {
+    return lifecycle.stuckReason(symbolicName).isPresent();
+  }
+
+  /** See {@link BundleLifecycle#release}. */
+  void release(Bundle bundle) throws BundleException, InterruptedException {
+    lifecycle.release(bundle);
+  }
+
+  /** Gives a stopped bundle the content of a jar, or uninstalls it if there is none. */
+  void load(Bundle bundle, Optional<PluginJar> jar) throws BundleException {
+    if (jar.isPresent()) {
+      framework.update(bundle, jar.get().file());
+      copies.setRunning(jar.get());
+    } else {
+      copies.forget(bundle.getSymbolicName());
+      framework.uninstall(bundle);
+    }
+  }
+
   /** Reports a bundle that has not changed. */
   PluginChange describe(String symbolicName) {
     Bundle bundle = framework.find(symbolicName);
     return bundle == null
-        ? PluginChange.withoutPause(symbolicName, "", "", "")
-        : report(bundle, bundle.getVersion().toString())
+        ? PluginChange.withoutPause(Kind.UNCHANGED, symbolicName, "", "", "")
+        : report(Kind.UNCHANGED, bundle, bundle.getVersion().toString())
             .withInstances(lifecycle.serving(bundle), List.of());
   }
 
@@ -70,7 +92,12 @@ final class BundleInstaller {
     try {
       framework.start(bundle);
     } catch (BundleException e) {
+      if (isStuck(jar.symbolicName())) {
+        throw new AdminException(
+            FrameworkOperations.reason(e) + " Restart this server to remove it.");
+      }
       journal.step(Step.ROLL_BACK);
+      framework.stop(bundle);
       framework.uninstall(bundle);
       journal.rolledBack();
       throw new RejectedJarException(
@@ -79,7 +106,7 @@ final class BundleInstaller {
     }
     copies.setRunning(jar);
     journal.step(Step.WAIT);
-    return awaitInstances(bundle, report(bundle, ""));
+    return awaitInstances(bundle, report(Kind.INSTALLED, bundle, ""));
   }
 
   private PluginChange replace(BundlePlan.Replace plan)
@@ -87,17 +114,24 @@ final class BundleInstaller {
     Bundle bundle = plan.bundle();
     PluginJar jar = plan.jar();
     String before = plan.old().version().toString();
-    if (bundle.getState() != Bundle.ACTIVE) {
-      // An inactive bundle has no calls to drain.
-      framework.update(bundle, jar.file());
-      copies.setRunning(jar);
-      return report(bundle, before)
+    if (!lifecycle.shouldRun(bundle) && !isStuck(jar.symbolicName())) {
+      // A stopped bundle has no calls to drain.
+      load(bundle, Optional.of(jar));
+      return report(Kind.UPDATED, bundle, before)
           .withNote(
               "The bundle remains stopped. To start it, run backend:start " + jar.backend() + ".");
     }
     BundleLifecycle.Result result =
         lifecycle.replace(bundle, jar.file(), plan.isReversible() ? plan.old().file() : null);
-    if (result.outcome() instanceof Outcome.Failed failed) {
+    if (result.outcome() instanceof Outcome.NotStopped notStopped) {
+      return deferred(bundle, jar.version().toString(), notStopped);
+    } else if (result.outcome() instanceof Outcome.Stuck stuck) {
+      // Later changes must not take the rejected version for the one to return to.
+      copies.setRunning(plan.old());
+      throw new AdminException(
+          "%s was rejected. %s Its tables return 503 here. Restart this server to return to %s."
+              .formatted(jar.title(), stuck.problem(), before));
+    } else if (result.outcome() instanceof Outcome.Failed failed) {
       copies.forget(jar.symbolicName());
       throw new AdminException(
           "%s does not work. %s It stays installed, because it may have upgraded the schema. Update to a corrected version."
@@ -115,7 +149,8 @@ final class BundleInstaller {
     // The update may fix instances that were not serving. Requests have already resumed.
     return awaitInstances(
         bundle,
-        result.toChange(jar.symbolicName(), jar.backend(), before, jar.version().toString()));
+        result.toChange(
+            Kind.UPDATED, jar.symbolicName(), jar.backend(), before, jar.version().toString()));
   }
 
   private PluginChange uninstall(Bundle bundle) throws InterruptedException {
@@ -125,13 +160,15 @@ final class BundleInstaller {
     String backend = backendOf(bundle).backend();
     String before = bundle.getVersion().toString();
     BundleLifecycle.Result result = lifecycle.stop(bundle, () -> framework.uninstall(bundle));
-    if (result.outcome() instanceof Outcome.Failed failed) {
+    if (result.outcome() instanceof Outcome.NotStopped notStopped) {
+      return deferred(bundle, "", notStopped);
+    } else if (result.outcome() instanceof Outcome.Failed failed) {
       throw new AdminException(
           name + " " + before + " could not be uninstalled: " + failed.problem());
     }
     copies.forget(name);
     return result
-        .toChange(name, backend, before, "")
+        .toChange(Kind.UNINSTALLED, name, backend, before, "")
         .withNote(describeTables(lost, " were discarded."))
         .withNote(describeTables(kept, " return 503 until it is reinstalled."));
   }
@@ -158,12 +195,23 @@ final class BundleInstaller {
                 : lifecycle.describeProblems(bundle, notServing));
   }
 
+  private static PluginChange deferred(Bundle bundle, String wanted, Outcome.NotStopped cause) {
+    return PluginChange.withoutPause(
+            Kind.DEFERRED,
+            bundle.getSymbolicName(),
+            backendOf(bundle).backend(),
+            bundle.getVersion().toString(),
+            wanted)
+        .withNote(cause.problem() + " Its tables return 503 here.");
+  }
+
   private static String describeTables(List<String> instances, String consequence) {
     return instances.isEmpty() ? "" : "The tables on " + String.join(", ", instances) + consequence;
   }
 
-  private static PluginChange report(Bundle bundle, String before) {
+  private static PluginChange report(Kind kind, Bundle bundle, String before) {
     return PluginChange.withoutPause(
+        kind,
         bundle.getSymbolicName(),
         backendOf(bundle).backend(),
         before,

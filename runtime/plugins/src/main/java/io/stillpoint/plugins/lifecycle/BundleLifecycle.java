@@ -1,6 +1,7 @@
 package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.InstanceChecks;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.engine.admin.InstanceControl.Instance;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -31,11 +33,6 @@ import org.slf4j.LoggerFactory;
  * The old version stops before the new one starts, so an embedded database is never open twice.
  */
 final class BundleLifecycle {
-  static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
-
-  /** How long to wait for the instances of a started bundle to serve. */
-  static final Duration START_TIMEOUT = Duration.ofSeconds(10);
-
   /** Lets a new version retry a failure, such as a lock that the old one is about to release. */
   private static final Duration FAILURE_GRACE = Duration.ofSeconds(2);
 
@@ -46,13 +43,19 @@ final class BundleLifecycle {
   private final InstanceChecks checks;
   private final BackendBundles bundles;
   private final ChangeJournal journal;
+  private final StuckBundles stuck;
+
+  /** The IDs of the bundles that an operator has stopped. */
+  private final Set<Long> stopped = ConcurrentHashMap.newKeySet();
 
   BundleLifecycle(
       FrameworkOperations framework,
       InstanceControl engine,
       InstanceChecks checks,
       BackendBundles bundles,
-      ChangeJournal journal) {
+      ChangeJournal journal,
+      StuckBundles stuck) {
+    this.stuck = stuck;
     this.journal = journal;
     this.bundles = bundles;
     this.framework = framework;
@@ -63,6 +66,12 @@ final class BundleLifecycle {
   /** How a stop or replacement has ended. */
   sealed interface Outcome {
     record Succeeded() implements Outcome {}
+
+    /** The old version cannot be stopped, so nothing else was tried. */
+    record NotStopped(String problem) implements Outcome {}
+
+    /** The new version has failed and is stuck, so the old one cannot return. */
+    record Stuck(String problem) implements Outcome {}
 
     /** The change has failed, and there was no old version to return to. */
     record Failed(String problem) implements Outcome {}
@@ -87,9 +96,11 @@ final class BundleLifecycle {
       Outcome outcome,
       List<Thread> threads) {
     /** Builds the report for the operator, waiting briefly for leftover threads to exit. */
-    PluginChange toChange(String bundle, String backend, String before, String after)
+    PluginChange toChange(
+        PluginChange.Kind kind, String bundle, String backend, String before, String after)
         throws InterruptedException {
       return new PluginChange(
+          kind,
           bundle,
           backend,
           before,
@@ -123,7 +134,7 @@ final class BundleLifecycle {
   }
 
   /**
-   * Replaces an active bundle, and rolls back if the new version does not serve or fails its probe.
+   * Replaces a bundle, and rolls back if the new version does not serve or fails its probe.
    *
    * @param oldJar null if there is no way back
    */
@@ -131,7 +142,10 @@ final class BundleLifecycle {
     // A database that is read-only or full is not the new version's fault.
     List<String> working = serving(bundle).stream().filter(this::passesProbeBeforeUpdate).toList();
     try (SuspendedBundle suspended = new SuspendedBundle(bundle)) {
-      suspended.drain();
+      Optional<String> refusal = drainAndStop(bundle, suspended);
+      if (refusal.isPresent()) {
+        return suspended.result(new Outcome.NotStopped(refusal.get()));
+      }
       Optional<String> problem =
           restart(bundle, suspended, newJar, "The new bundle", FAILURE_GRACE);
       if (problem.isEmpty()) {
@@ -146,7 +160,7 @@ final class BundleLifecycle {
       } else {
         outcome = rollBack(bundle, suspended, oldJar, problem.get());
       }
-      if (!(outcome instanceof Outcome.RollbackFailed) && !FrameworkOperations.isStuck(bundle)) {
+      if (!(outcome instanceof Outcome.RollbackFailed) && !stuck.contains(bundle)) {
         journal.step(Step.RESUME);
       }
       return suspended.result(outcome);
@@ -155,15 +169,19 @@ final class BundleLifecycle {
 
   private Outcome rollBack(Bundle bundle, SuspendedBundle suspended, Path oldJar, String problem)
       throws InterruptedException {
-    if (FrameworkOperations.isStuck(bundle)) {
-      return new Outcome.RollbackFailed(
-          problem, "A rollback is impossible while the bundle's code is blocked.");
+    if (stuck.contains(bundle)) {
+      return new Outcome.Stuck(problem);
     }
     journal.step(Step.ROLL_BACK);
     LOG.warn("Rolling back {}: {}", bundle.getSymbolicName(), problem);
-    suspended.classes = ThreadLeakDetector.uniqueClasses(bundle, framework.otherBundles(bundle));
+    suspended.stopper.rejectNewVersion();
+    try {
+      suspended.stop();
+    } catch (BundleException e) {
+      return new Outcome.Stuck(problem + " " + FrameworkOperations.reason(e));
+    }
     Optional<String> rollbackProblem =
-        restart(bundle, suspended, oldJar, "The old bundle", START_TIMEOUT);
+        restart(bundle, suspended, oldJar, "The old bundle", engine.timeLimits().start());
     if (rollbackProblem.isPresent()) {
       return new Outcome.RollbackFailed(problem, rollbackProblem.get());
     }
@@ -179,7 +197,8 @@ final class BundleLifecycle {
   }
 
   /** Starts a bundle, without waiting for its instances. */
-  void start(Bundle bundle) {
+  void start(Bundle bundle) throws InterruptedException {
+    stopped.remove(bundle.getBundleId());
     journal.step(Step.START);
     try {
       framework.start(bundle);
@@ -188,12 +207,42 @@ final class BundleLifecycle {
     }
   }
 
+  /** Returns whether a bundle is meant to run, even if it has failed to start. */
+  boolean shouldRun(Bundle bundle) {
+    return bundle.getState() == Bundle.ACTIVE
+        || (bundle.getState() != Bundle.UNINSTALLED && !stopped.contains(bundle.getBundleId()));
+  }
+
+  /** Returns why a bundle is stuck, if it is. */
+  Optional<String> stuckReason(String symbolicName) {
+    return stuck.reason(symbolicName);
+  }
+
+  /** Stops a bundle until {@link #start}. */
+  void stopForOperator(Bundle bundle) throws InterruptedException {
+    stopped.add(bundle.getBundleId());
+    if (stop(bundle, () -> {}).outcome() instanceof Outcome.NotStopped failed) {
+      throw new AdminException(failed.problem() + " Restart the server to release its resources.");
+    }
+  }
+
+  /** Stops a stuck bundle whose code has returned after all, so that it can be changed again. */
+  void release(Bundle bundle) throws BundleException, InterruptedException {
+    // If this stop fails, it is not tried again.
+    stuck.keepUntilRestart(bundle);
+    journal.step(Step.STOP);
+    stopperOf(bundle).stop();
+    stuck.remove(bundle);
+  }
+
   /** Drains and stops a bundle, then applies {@code afterStop}. */
   Result stop(Bundle bundle, Change afterStop) throws InterruptedException {
     try (SuspendedBundle suspended = new SuspendedBundle(bundle)) {
-      suspended.drain();
+      Optional<String> refusal = drainAndStop(bundle, suspended);
+      if (refusal.isPresent()) {
+        return suspended.result(new Outcome.NotStopped(refusal.get()));
+      }
       try {
-        stop(bundle, suspended);
         afterStop.apply();
       } catch (BundleException e) {
         return suspended.result(new Outcome.Failed(FrameworkOperations.reason(e)));
@@ -203,7 +252,7 @@ final class BundleLifecycle {
   }
 
   /**
-   * Restarts a bundle from a jar, and returns why it does not serve.
+   * Restarts a stopped bundle from a jar, and returns why it does not serve.
    *
    * @param grace how long to wait for an instance that has failed.
    */
@@ -211,7 +260,6 @@ final class BundleLifecycle {
       Bundle bundle, SuspendedBundle suspended, Path jar, String subject, Duration grace)
       throws InterruptedException {
     try {
-      stop(bundle, suspended);
       journal.step(Step.START);
       framework.update(bundle, jar);
       framework.start(bundle);
@@ -222,7 +270,7 @@ final class BundleLifecycle {
               + FrameworkOperations.reason(e).replaceFirst("\\.?$", "."));
     }
     journal.step(Step.WAIT);
-    Deadline deadline = Deadline.after(START_TIMEOUT);
+    Deadline deadline = Deadline.after(engine.timeLimits().start());
     List<String> notServing;
     do {
       notServing = engine.awaitServing(bundle.getBundleId(), suspended.instances, grace);
@@ -235,15 +283,26 @@ final class BundleLifecycle {
         : Optional.of(describeProblems(bundle, notServing));
   }
 
-  private void stop(Bundle bundle, SuspendedBundle suspended) throws BundleException {
-    journal.step(Step.STOP);
-    framework.stop(bundle);
-    suspended.threads.addAll(ThreadLeakDetector.threadsRunning(suspended.classes));
+  /** Returns why the bundle has not stopped. */
+  private Optional<String> drainAndStop(Bundle bundle, SuspendedBundle suspended)
+      throws InterruptedException {
+    try {
+      stuck.requireAbsent(bundle);
+      suspended.drain();
+      suspended.stop();
+      return Optional.empty();
+    } catch (BundleException e) {
+      return Optional.of(FrameworkOperations.reason(e));
+    }
+  }
+
+  private BundleStopper stopperOf(Bundle bundle) {
+    return new BundleStopper(bundle, bundles.instanceNames(bundle), framework, engine, stuck);
   }
 
   /** Waits for instances to serve, and returns those that did not in time. */
   List<String> awaitServing(Bundle bundle, List<String> instances) throws InterruptedException {
-    return engine.awaitServing(bundle.getBundleId(), instances, START_TIMEOUT);
+    return engine.awaitServing(bundle.getBundleId(), instances, engine.timeLimits().start());
   }
 
   /** Explains why instances are not serving. Returns an empty string for an empty list. */
@@ -260,6 +319,16 @@ final class BundleLifecycle {
       problems.add("'" + name + "' did not begin to serve: " + reason);
     }
     return String.join(" ", problems);
+  }
+
+  /** Returns what in a started bundle's own code keeps it from serving. */
+  Optional<String> findDefect(Bundle bundle) {
+    if (!instances(bundle, instance -> true).isEmpty()) {
+      return Optional.empty();
+    }
+    return bundles.instanceNames(bundle).stream()
+        .flatMap(name -> componentProblem(bundle, name).stream())
+        .findFirst();
   }
 
   private Optional<String> componentProblem(Bundle bundle, String instance) {
@@ -279,13 +348,13 @@ final class BundleLifecycle {
     private final long startNanos;
     private final Map<String, Suspension> suspensions = new LinkedHashMap<>();
     private final List<Thread> threads = new ArrayList<>();
-    private Set<String> classes;
+    private final BundleStopper stopper;
     private int inFlight;
     private int aborted;
 
     SuspendedBundle(Bundle bundle) {
       instances = serving(bundle);
-      classes = ThreadLeakDetector.uniqueClasses(bundle, framework.otherBundles(bundle));
+      stopper = stopperOf(bundle);
       startNanos = System.nanoTime();
       try {
         for (String instance : instances) {
@@ -300,20 +369,25 @@ final class BundleLifecycle {
 
     void drain() throws InterruptedException {
       journal.step(Step.DRAIN);
-      Deadline deadline = Deadline.after(DRAIN_TIMEOUT);
+      Deadline deadline = Deadline.after(engine.timeLimits().drain());
       for (Map.Entry<String, Suspension> suspended : suspensions.entrySet()) {
         String instance = suspended.getKey();
         int remaining = suspended.getValue().drain(deadline);
         if (remaining > 0) {
           LOG.warn(
-              "{} calls on the backend instance '{}' did not finish within {} s; stopping its"
+              "{} calls on the backend instance '{}' did not finish within {} ms; stopping its"
                   + " bundle anyway.",
               remaining,
               instance,
-              DRAIN_TIMEOUT.toSeconds());
+              engine.timeLimits().drain().toMillis());
           aborted += remaining;
         }
       }
+    }
+
+    void stop() throws BundleException, InterruptedException {
+      journal.step(Step.STOP);
+      threads.addAll(stopper.stop());
     }
 
     Result result(Outcome outcome) {

@@ -14,6 +14,11 @@ sealed interface BundlePlan {
   record Install(PluginJar jar) implements BundlePlan {}
 
   record Replace(Bundle bundle, PluginJar old, PluginJar jar) implements BundlePlan {
+    /** Returns whether this only asks a stuck bundle for the version that it last ran. */
+    boolean keepsVersion() {
+      return jar.sha256().equals(old.sha256());
+    }
+
     /** Returns whether the old version can still open a database that the new one has used. */
     boolean isReversible() {
       return jar.schema() == old.schema();

@@ -42,7 +42,9 @@ final class BundlePlanner {
   /** Plans to run a jar. */
   BundlePlan planToRun(PluginJar jar, Consent consent) throws RejectedJarException {
     Bundle bundle = framework.find(jar.symbolicName());
-    if (bundle != null && copies.isRunning(bundle, jar)) {
+    if (bundle != null
+        && lifecycle.stuckReason(jar.symbolicName()).isEmpty()
+        && copies.isRunning(bundle, jar)) {
       return new BundlePlan.Keep(jar);
     }
     requireRunnable(jar);

@@ -80,7 +80,9 @@ final class ChangeJournal {
       end(Outcome.COMPLETED, "");
     } else {
       end(
-          change.notServing().isEmpty() ? Outcome.COMPLETED : Outcome.DEGRADED,
+          change.notServing().isEmpty() && change.kind() != PluginChange.Kind.DEFERRED
+              ? Outcome.COMPLETED
+              : Outcome.DEGRADED,
           (change.headline() + " " + change.note()).strip());
     }
   }

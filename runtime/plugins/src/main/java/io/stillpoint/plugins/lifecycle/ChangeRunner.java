@@ -84,6 +84,16 @@ final class ChangeRunner {
     }
   }
 
+  /** Like {@link #ifIdle}, but waits for a running change. */
+  void whenIdle(Runnable poll) {
+    acquireLock();
+    try {
+      poll.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   private void acquireLock() {
     try {
       if (!lock.tryLock(LOCK_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {

@@ -1,5 +1,6 @@
 package io.stillpoint.plugins.lifecycle;
 
+import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Declaration.Plugin;
 import io.stillpoint.engine.admin.Deployment.Declarations;
 import io.stillpoint.engine.admin.DeploymentTarget;
@@ -15,6 +16,7 @@ import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.plugins.jar.PluginOwners;
 import io.stillpoint.plugins.jar.PluginState;
 import io.stillpoint.plugins.jar.PluginStore;
+import io.stillpoint.plugins.jar.ProbationState;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.plugins.jar.Source;
 import java.io.IOException;
@@ -44,6 +46,7 @@ public final class DeclaredPlugins {
   private final JarCopies copies;
   private final BundlePlanner planner;
   private final Probation probation;
+  private final StuckBundles stuck;
 
   DeclaredPlugins(
       ChangeRunner runner,
@@ -53,7 +56,9 @@ public final class DeclaredPlugins {
       Overrides overrides,
       JarCopies copies,
       BundlePlanner planner,
-      Probation probation) {
+      Probation probation,
+      StuckBundles stuck) {
+    this.stuck = stuck;
     this.runner = runner;
     this.plugins = plugins;
     this.store = store;
@@ -173,7 +178,24 @@ public final class DeclaredPlugins {
     // If a return were on probation too, a database that hangs would make the servers alternate.
     return terms.occasion() == Occasion.CHANGE
         ? plugins.applyOnProbation(plan)
-        : plugins.apply(plan).withNote(String.join(" ", owners.notes()));
+        : applyDecided(plan).withNote(String.join(" ", owners.notes()));
+  }
+
+  /**
+   * Saves a version even if it gets stuck. A restart would otherwise load the old one, catch up,
+   * get stuck, and ask for another restart.
+   */
+  private PluginChange applyDecided(PluginSwitch.Plan plan)
+      throws RejectedJarException, BundleException, InterruptedException, IOException {
+    try {
+      return plugins.apply(plan);
+    } catch (AdminException e) {
+      Optional<String> reason = stuck.reason(plan.state().bundle());
+      if (reason.isEmpty()) {
+        throw e;
+      }
+      return plugins.saveOnly(plan.state().withProbation(Optional.empty())).withNote(reason.get());
+    }
   }
 
   /**
@@ -241,8 +263,19 @@ public final class DeclaredPlugins {
     PluginState state = store.stateOf(plugin.bundle());
     Optional<PluginState.FailedUpdate> undone =
         state.failedUpdate().filter(failed -> failed.sha256().equals(plugin.sha256()));
+    Optional<String> hang =
+        stuck
+            .reason(plugin.bundle())
+            .filter(reason -> state.pinned().isEmpty() && hasApplied(plugin))
+            .filter(reason -> state.probation().flatMap(ProbationState::failure).isEmpty());
     if (undone.isPresent()) {
       return new PluginStanding.Failed(undone.get().reason(), true);
+    } else if (hang.isPresent()) {
+      return new PluginStanding.AwaitingRestart(
+          hang.get()
+              + " Its tables return 503. Restart this server to apply "
+              + plugin.title()
+              + ".");
     } else if (plugin.isAbsent()) {
       return new PluginStanding.Settled();
     } else if (!hasApplied(plugin)) {

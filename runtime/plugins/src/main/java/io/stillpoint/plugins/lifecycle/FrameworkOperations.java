@@ -1,9 +1,8 @@
 package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.RolloutSettings;
 import io.stillpoint.plugins.jar.BundleFile;
-import io.stillpoint.support.concurrent.Failures;
-import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -11,11 +10,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -29,69 +28,31 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Wraps the OSGi operations on a single bundle. Start and stop run the bundle's own code, which may
- * block, so they time out and leave the bundle in its intermediate state (RT-6). Must not be called
- * from an OSGi callback.
+ * block, so they are interrupted at a time limit. If that does not help, the bundle joins the
+ * {@link StuckBundles} (RT-6). Must not be called from an OSGi callback.
  */
 final class FrameworkOperations {
   private static final Logger LOG = LoggerFactory.getLogger(FrameworkOperations.class);
   private static final long REFRESH_TIMEOUT_SECONDS = 10;
 
-  private static final long ACTIVATOR_TIMEOUT_SECONDS = 10;
-
-  /** Extra time for an activator to return after it timed out and was interrupted. */
-  private static final long INTERRUPT_GRACE_SECONDS = 1;
+  /** The starts that nobody waits for. */
+  private final Map<Bundle, BundleCall> backgroundStarts = new ConcurrentHashMap<>();
 
   private final BundleContext context;
+  private final Supplier<RolloutSettings> limits;
+  private final StuckBundles stuck;
 
-  FrameworkOperations(BundleContext context) {
+  FrameworkOperations(BundleContext context, Supplier<RolloutSettings> limits, StuckBundles stuck) {
     this.context = context;
+    this.limits = limits;
+    this.stuck = stuck;
   }
 
-  @FunctionalInterface
-  private interface BundleAction {
-    void run() throws BundleException;
-  }
-
-  private static void runWithTimeout(Bundle bundle, String operation, BundleAction action)
-      throws BundleException {
-    FutureTask<Void> task =
-        new FutureTask<>(
-            () -> {
-              action.run();
-              return null;
-            });
-    Thread thread = Threads.start("stillpoint-" + operation + "-" + bundle.getSymbolicName(), task);
-    try {
-      try {
-        task.get(ACTIVATOR_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-      } catch (TimeoutException e) {
-        thread.interrupt();
-        task.get(INTERRUPT_GRACE_SECONDS, TimeUnit.SECONDS);
-      }
-    } catch (TimeoutException e) {
-      throw new BundleException(
-          bundle.getSymbolicName()
-              + " has been blocked in its "
-              + operation
-              + " for "
-              + (ACTIVATOR_TIMEOUT_SECONDS + INTERRUPT_GRACE_SECONDS)
-              + " s; restart the server to release its resources.");
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof BundleException thrown
-          ? thrown
-          : new BundleException(Failures.cause(e).toString(), Failures.cause(e));
-    } catch (InterruptedException e) {
-      thread.interrupt();
-      Thread.currentThread().interrupt();
-      throw new BundleException("Interrupted: the server is being stopped.");
-    }
-  }
-
-  /**
-   * Returns whether a bundle is blocked in its start or stop, which prevents any further operation.
-   */
-  static boolean isStuck(Bundle bundle) {
-    return bundle.getState() == Bundle.STARTING || bundle.getState() == Bundle.STOPPING;
+  /** How a bundle's code has returned from a start or stop. */
+  enum Ending {
+    IN_TIME,
+    /** The code may have skipped some of its work. */
+    INTERRUPTED
   }
 
   /** Installs a jar without starting it. */
@@ -107,10 +68,6 @@ final class FrameworkOperations {
 
   /** Uninstalls a stopped bundle and releases its classes. */
   void uninstall(Bundle bundle) throws BundleException {
-    if (isStuck(bundle)) {
-      throw new BundleException(
-          bundle.getSymbolicName() + " is still blocked in its start or stop.");
-    }
     bundle.uninstall();
     refresh(bundle);
   }
@@ -163,23 +120,87 @@ final class FrameworkOperations {
   }
 
   /** Stops a bundle transiently, so that it starts again with the server. */
-  void stop(Bundle bundle) throws BundleException {
-    if (bundle.getState() != Bundle.ACTIVE && bundle.getState() != Bundle.STARTING) {
-      return;
+  Ending stop(Bundle bundle) throws BundleException, InterruptedException {
+    endBackgroundStart(bundle);
+    if (bundle.getState() == Bundle.INSTALLED || bundle.getState() == Bundle.RESOLVED) {
+      return Ending.IN_TIME;
     }
+    BundleCall call =
+        new BundleCall(
+            "stop-" + bundle.getSymbolicName(),
+            limits.get().stop(),
+            () -> bundle.stop(Bundle.STOP_TRANSIENT));
+    Ending ending = end(bundle, call, "stopping");
     try {
-      runWithTimeout(bundle, "stop", () -> bundle.stop(Bundle.STOP_TRANSIENT));
+      call.rethrow();
     } catch (BundleException e) {
       // The framework rethrows an activator's exception even though the bundle has stopped.
       if (bundle.getState() != Bundle.RESOLVED) {
-        throw e;
+        throw stuck.add(bundle, "cannot be stopped (" + reason(e) + ")", () -> false);
       }
       LOG.warn("{} stopped, but its activator threw an exception", bundle.getSymbolicName(), e);
     }
+    return ending;
   }
 
-  void start(Bundle bundle) throws BundleException {
-    runWithTimeout(bundle, "start", () -> bundle.start(Bundle.START_ACTIVATION_POLICY));
+  void start(Bundle bundle) throws BundleException, InterruptedException {
+    stuck.requireAbsent(bundle);
+    endBackgroundStart(bundle);
+    BundleCall call = beginStart(bundle, () -> bundle.start(Bundle.START_ACTIVATION_POLICY));
+    if (end(bundle, call, "starting") == Ending.INTERRUPTED) {
+      throw new BundleException(
+          "It hung for longer than rollout.startMillis, and was interrupted.");
+    }
+    call.rethrow();
+  }
+
+  /** Starts a bundle that may take any time, because there is no other version to return to. */
+  void startInBackground(Bundle bundle) {
+    backgroundStarts.put(
+        bundle,
+        beginStart(
+            bundle,
+            () -> {
+              try {
+                bundle.start(Bundle.START_ACTIVATION_POLICY);
+              } catch (BundleException e) {
+                LOG.error(
+                    "The bundle {} failed to start: {}", bundle.getSymbolicName(), reason(e), e);
+                throw e;
+              }
+            }));
+  }
+
+  /** Returns the starts in the background, until the next start or stop of their bundles. */
+  Map<Bundle, BundleCall> backgroundStarts() {
+    return Map.copyOf(backgroundStarts);
+  }
+
+  private BundleCall beginStart(Bundle bundle, BundleCall.Action action) {
+    return new BundleCall("start-" + bundle.getSymbolicName(), limits.get().start(), action);
+  }
+
+  private void endBackgroundStart(Bundle bundle) throws BundleException, InterruptedException {
+    BundleCall call = backgroundStarts.remove(bundle);
+    if (call != null) {
+      end(bundle, call, "starting");
+    }
+  }
+
+  private Ending end(Bundle bundle, BundleCall call, String activity)
+      throws BundleException, InterruptedException {
+    if (call.await()) {
+      return Ending.IN_TIME;
+    }
+    LOG.warn(
+        "Interrupting {} {}, which hangs while {}.",
+        bundle.getSymbolicName(),
+        bundle.getVersion(),
+        activity);
+    if (!call.interrupt()) {
+      throw stuck.add(bundle, "hangs while " + activity, call::hasEnded);
+    }
+    return Ending.INTERRUPTED;
   }
 
   /** Returns all bundles except the given one and the system bundle. */

@@ -15,7 +15,9 @@ import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.PluginSummary;
 import io.stillpoint.plugins.Plugins;
 import io.stillpoint.plugins.RejectedFile;
+import io.stillpoint.plugins.StuckPlugin;
 import io.stillpoint.plugins.TrustMode;
+import io.stillpoint.plugins.config.ConfigurationReconciler;
 import io.stillpoint.plugins.jar.JarSigners;
 import io.stillpoint.plugins.jar.Overrides;
 import io.stillpoint.plugins.jar.PluginJar;
@@ -73,6 +75,8 @@ public final class PluginManager implements Plugins {
   private final DeployWatcher watcher;
   private final Probation probation;
   private final AutomaticRollback rollback;
+  private final PluginStarter starter;
+  private final DeferredChanges deferred;
   private final ScheduledExecutorService poller;
 
   @Activate
@@ -83,6 +87,7 @@ public final class PluginManager implements Plugins {
       @Reference CallStatistics statistics,
       @Reference ChangeGuard guard,
       @Reference Deployment deployment,
+      @Reference ConfigurationReconciler configuration,
       @Reference BackendBundles bundles)
       throws IOException {
     this.bundles = bundles;
@@ -93,8 +98,9 @@ public final class PluginManager implements Plugins {
     deployed = new DeployedJars(folders.deploy(), overrides);
     signers = new InstalledSigners(folders, journal);
 
-    FrameworkOperations framework = new FrameworkOperations(context);
-    lifecycle = new BundleLifecycle(framework, engine, checks, bundles, journal);
+    StuckBundles stuck = new StuckBundles(engine, bundles);
+    FrameworkOperations framework = new FrameworkOperations(context, engine::timeLimits, stuck);
+    lifecycle = new BundleLifecycle(framework, engine, checks, bundles, journal, stuck);
     planner =
         new BundlePlanner(
             framework, lifecycle, new RequirementChecker(context), copies, bundles, guard);
@@ -107,12 +113,18 @@ public final class PluginManager implements Plugins {
 
     declared =
         new DeclaredPlugins(
-            runner, plugins, store, deployed, overrides, copies, planner, probation);
+            runner, plugins, store, deployed, overrides, copies, planner, probation, stuck);
     pins = new LocalPins(runner, plugins, store, deployed, overrides, copies, planner, deployment);
     files = new FilePlugins(runner, plugins, store, deployed, overrides, copies, framework);
     watcher = new DeployWatcher(deployed, store, files);
     rollback = new AutomaticRollback(runner, plugins, store, probation);
+    starter =
+        new PluginStarter(
+            bundles, configuration::reconcileNow, framework, lifecycle, runner, probation);
+    deferred = new DeferredChanges(stuck, runner, plugins, store, deployed, installer, starter);
     poller = Threads.scheduler("stillpoint-deploy", 1);
+    repeat(starter::poll, POLL_INTERVAL);
+    repeat(deferred::poll, POLL_INTERVAL);
     repeat(watcher::poll, POLL_INTERVAL);
     repeat(rollback::poll, POLL_INTERVAL);
     repeat(probation::observe, VersionWatch.INTERVAL);
@@ -138,6 +150,16 @@ public final class PluginManager implements Plugins {
     poller.shutdownNow();
   }
 
+  /** Starts the plugins that have not started yet, and waits for all that do not hang. */
+  public void finishStart() {
+    starter.finish();
+  }
+
+  @Override
+  public List<StuckPlugin> stuck() {
+    return Stream.concat(deferred.list().stream(), starter.overdue().stream()).toList();
+  }
+
   /** Returns the part that applies the deployment's declarations. */
   public DeclaredPlugins declared() {
     return declared;
@@ -159,11 +181,7 @@ public final class PluginManager implements Plugins {
         "Stop " + backend,
         () -> {
           Bundle bundle = find(backend).bundle();
-          if (lifecycle.stop(bundle, () -> {}).outcome()
-              instanceof BundleLifecycle.Outcome.Failed failed) {
-            throw new AdminException(
-                bundle.getSymbolicName() + " failed to stop: " + failed.problem());
-          }
+          lifecycle.stopForOperator(bundle);
           return bundle;
         });
   }

@@ -99,7 +99,16 @@ final class PluginSwitch {
   private PluginChange switchTo(Plan plan)
       throws RejectedJarException, BundleException, InterruptedException, IOException {
     PluginState state = stage(plan);
-    PluginChange change = installer.apply(plan.bundle());
+    PluginChange change;
+    try {
+      change = installer.apply(plan.bundle());
+    } catch (AdminException e) {
+      if (installer.isStuck(state.bundle()) && wouldBeLoadedAgain(plan)) {
+        store.save(store.stateOf(state.bundle()).withPin(LocalPins.requirePrevious(state)));
+        throw new AdminException(e.getMessage() + " " + LocalPins.describe(state.bundle()));
+      }
+      throw e;
+    }
     if (plan.changesBundle()) {
       probation.end(state.bundle());
       journal.step(Step.COMMIT);
@@ -114,10 +123,19 @@ final class PluginSwitch {
     return change;
   }
 
+  /** Returns whether a rejected version came from a file, which only a pin can override. */
+  private boolean wouldBeLoadedAgain(Plan plan) {
+    PluginState saved = store.stateOf(plan.state().bundle());
+    return plan.bundle() instanceof BundlePlan.Replace replace
+        && replace.isReversible()
+        && saved.declared().equals(plan.state().declared())
+        && saved.pinned().equals(plan.state().pinned());
+  }
+
   /** Like {@link #apply}, and puts a new version on probation. */
   PluginChange applyOnProbation(Plan plan)
       throws RejectedJarException, BundleException, InterruptedException, IOException {
-    if (!(plan.bundle() instanceof BundlePlan.Replace replace)) {
+    if (!(plan.bundle() instanceof BundlePlan.Replace replace) || replace.keepsVersion()) {
       // Repeating an update gives a version that has failed, and could not be undone, another
       // chance.
       Optional<ProbationState> kept =
@@ -156,6 +174,9 @@ final class PluginSwitch {
       return plan.bundle() instanceof BundlePlan.Keep
           ? plan.state()
           : plan.state().withPrevious(Optional.empty());
+    }
+    if (replace.keepsVersion()) {
+      return plan.state();
     }
     journal.step(Step.STAGE);
     Path shipped = folders.shipped().find(plan.state().bundle()).orElse(null);

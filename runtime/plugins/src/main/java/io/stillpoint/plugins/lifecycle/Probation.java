@@ -5,7 +5,6 @@ import io.stillpoint.engine.admin.CallStatistics;
 import io.stillpoint.engine.admin.InstanceChecks;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.engine.admin.PluginStanding;
-import io.stillpoint.engine.admin.RolloutSettings;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundles;
 import io.stillpoint.plugins.jar.PluginState;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
@@ -146,15 +146,34 @@ final class Probation {
           instances.stream().collect(Collectors.toMap(name -> name, name -> CallCounts.NONE)));
       return;
     }
-    RolloutSettings limits = engine.timeLimits();
-    PluginStanding standing = watch.observe(instances, limits.canary());
+    act(backend, update, watch.observe(instances, engine.timeLimits().canary()));
+  }
+
+  /** Fails a version that is on probation, if a test finds a fault. */
+  void failIf(BackendBundle backend, Supplier<Optional<String>> fault) {
+    updateOf(backend)
+        .filter(update -> update.failure().isEmpty())
+        .ifPresent(
+            update ->
+                fault
+                    .get()
+                    .ifPresent(
+                        reason ->
+                            act(
+                                backend,
+                                update,
+                                new PluginStanding.Failed(reason, update.reversible()))));
+  }
+
+  private void act(BackendBundle backend, ProbationState update, PluginStanding standing) {
+    String bundle = backend.bundle().getSymbolicName();
     try {
       if (standing instanceof PluginStanding.Failed failed) {
         LOG.warn("{} has failed its probation: {}", backend.title(), failed.reason());
         conclude(bundle, Optional.of(update.failed(failed.reason())));
         audit(bundle, update, AuditEvent.Result.FAILED, failed.reason());
       } else if (standing instanceof PluginStanding.OnProbation watched
-          && watched.served().compareTo(limits.probation()) >= 0) {
+          && watched.served().compareTo(engine.timeLimits().probation()) >= 0) {
         conclude(bundle, Optional.empty());
         audit(bundle, update, AuditEvent.Result.DONE, watched.evidence());
       }

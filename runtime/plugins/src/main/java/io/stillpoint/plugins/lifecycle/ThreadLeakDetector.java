@@ -1,5 +1,8 @@
 package io.stillpoint.plugins.lifecycle;
 
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.support.concurrent.Wait;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
@@ -7,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.wiring.BundleWiring;
@@ -18,6 +22,9 @@ import org.osgi.framework.wiring.BundleWiring;
  */
 final class ThreadLeakDetector {
   private static final long EXIT_TIMEOUT_MILLIS = 1_000;
+
+  private static final Duration INTERRUPT_GRACE = Duration.ofSeconds(2);
+  private static final Duration INTERRUPT_INTERVAL = Duration.ofMillis(100);
 
   private static final String SUFFIX = ".class";
 
@@ -75,5 +82,20 @@ final class ThreadLeakDetector {
         : "The old bundle has left the thread "
             + leaked
             + " running: its classes stay in memory until the thread exits.";
+  }
+
+  /**
+   * Interrupts threads for a short while, and returns whether none is left. Once is not enough: a
+   * bundle may hang again for each of its instances.
+   */
+  static boolean interruptUntilGone(Supplier<List<Thread>> threads) {
+    return Wait.until(
+        Deadline.after(INTERRUPT_GRACE),
+        INTERRUPT_INTERVAL,
+        () -> {
+          List<Thread> left = threads.get();
+          left.forEach(Thread::interrupt);
+          return left.isEmpty();
+        });
   }
 }

@@ -68,6 +68,7 @@ public final class ServerTarget implements DeploymentTarget {
 
   @Override
   public void finishStart(Runnable beforeReady) {
+    plugins.finishStart();
     reconciler.finishStart(beforeReady);
   }
 
