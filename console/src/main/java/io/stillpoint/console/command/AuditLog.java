@@ -6,18 +6,9 @@ import io.stillpoint.server.audit.AuditEvent;
 import io.stillpoint.server.audit.AuditEvent.Result;
 import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /** Records the commands of the shell and the web console in the audit trail (OPS-10). */
 public final class AuditLog {
-  /**
-   * Matches the value of an option that is named like a secret, and the user part of a URL.
-   * Commands take only references to secrets, but an operator may pass a literal by mistake.
-   */
-  private static final Pattern SECRET =
-      Pattern.compile(
-          "(?i)((?:(?<!\\S)--[\\w-]*(?:secret|password|token|credential)[\\w-]* |(?:secret|password|token|credential|encryptionKey|signature)[\\w-]*=))\\S+|(://)\\S+(?=@)");
-
   private AuditLog() {}
 
   /** Runs a command, and records its start and its end. A crash leaves only the start. */
@@ -43,10 +34,8 @@ public final class AuditLog {
   /** Records one event of a command. */
   public static void record(
       Actor actor, String command, String arguments, Result result, String detail) {
-    new AuditEvent(actor, command, mask(arguments), result).with("detail", mask(detail)).record();
-  }
-
-  static String mask(String text) {
-    return SECRET.matcher(text).replaceAll("$1$2***");
+    new AuditEvent(actor, command, SecretMask.maskText(arguments), result)
+        .with("detail", SecretMask.maskText(detail))
+        .record();
   }
 }

@@ -85,7 +85,7 @@ public final class Complete extends ReadOnlyCommand {
     if (words.length == 1) {
       return shell.visibleCommandNames();
     }
-    if (!shell.hasCommand(words[0])) {
+    if (words.length > Shell.MAX_REMOTE_ARGUMENTS || !shell.hasCommand(words[0])) {
       return List.of();
     }
     return shell.withParser(

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.osgi.service.component.ComponentServiceObjects;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -36,6 +37,10 @@ import picocli.CommandLine.TypeConversionException;
  */
 @Component(service = Shell.class)
 public final class Shell {
+  /** The parser runs before authorization, and its work grows with the square of this number. */
+  static final int MAX_REMOTE_ARGUMENTS = 256;
+
+  private static final int MAX_REMOTE_CHARACTERS = 16_384;
 
   /** Inheritable because Gogo may run a command on a thread that it starts itself. */
   private static final InheritableThreadLocal<Invoker> INVOKER = new InheritableThreadLocal<>();
@@ -94,6 +99,14 @@ public final class Shell {
   }
 
   private String parseAndExecute(Invoker invoker, CommandLine parser, String... arguments) {
+    if (invoker.isRemote() && isTooLongForRemote(arguments)) {
+      throw deny(
+          invoker,
+          parser,
+          "",
+          "A remote command may have at most %d arguments, with %d characters in all."
+              .formatted(MAX_REMOTE_ARGUMENTS, MAX_REMOTE_CHARACTERS));
+    }
     try {
       rejectFlagValues(parser, arguments);
       parser.registerConverter(Path.class, invoker::resolve);
@@ -103,12 +116,14 @@ public final class Shell {
       ShellCommand command = parser.getCommand();
       command.invoker = invoker;
       unqualifyTables(parser);
-      String line = String.join(" ", arguments);
-      Optional<String> denial = invoker.denial(neededPermissions(command, parser.getParseResult()));
+      String line = SecretMask.maskArguments(arguments);
+      // The role comes first, because a command may read a database to tell which grants it needs.
+      Optional<String> denial =
+          invoker
+              .denial(Set.of(command.isReadOnly() ? Permission.VIEW : Permission.ADMINISTER))
+              .or(() -> invoker.denial(neededGrants(command, parser.getParseResult())));
       if (denial.isPresent()) {
-        AuditLog.record(
-            invoker.actor(), parser.getCommandName(), line, AuditEvent.Result.DENIED, denial.get());
-        throw CommandException.failed(denial.get());
+        throw deny(invoker, parser, line, denial.get());
       }
       return command.isReadOnly()
           ? command.execute()
@@ -122,6 +137,19 @@ public final class Shell {
     }
   }
 
+  private static boolean isTooLongForRemote(String... arguments) {
+    return arguments.length > MAX_REMOTE_ARGUMENTS
+        || Stream.of(arguments).mapToInt(String::length).sum() > MAX_REMOTE_CHARACTERS;
+  }
+
+  /** Audits a refusal, and returns its error. */
+  private static CommandException deny(
+      Invoker invoker, CommandLine parser, String line, String reason) {
+    AuditLog.record(
+        invoker.actor(), parser.getCommandName(), line, AuditEvent.Result.DENIED, reason);
+    return CommandException.failed(reason);
+  }
+
   private static void unqualifyTables(CommandLine parser) {
     if (parser.getMixins().get("account") instanceof AccountOption account) {
       for (CommandLine.Model.ArgSpec argument : parser.getParseResult().matchedArgs()) {
@@ -133,10 +161,9 @@ public final class Shell {
     }
   }
 
-  private static Set<Permission> neededPermissions(
+  private static Set<Permission> neededGrants(
       ShellCommand command, CommandLine.ParseResult parsed) {
     Set<Permission> needed = new HashSet<>(command.requiredGrants());
-    needed.add(command.isReadOnly() ? Permission.VIEW : Permission.ADMINISTER);
     if (parsed.matchedArgs().stream()
         .anyMatch(argument -> List.of(argument.auxiliaryTypes()).contains(Path.class))) {
       needed.add(Permission.SERVER_SHELL);

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -65,17 +66,18 @@ public final class ContractRun extends ShellCommand {
       names = "--rows",
       paramLabel = "REGEX",
       description = "Run only the scenarios whose title contains a match.")
-  Pattern rows = Pattern.compile("");
+  String rows = "";
 
   @Override
   protected String execute() {
     if (!folder.isAbsolute()) {
       throw usageError("FOLDER must be an absolute path.");
     }
+    requireValidRows();
     Map<String, String> environment = connectionSettings();
     try {
       TckRunner.Result result =
-          runner.run(folder, rows.pattern(), environment, ProgressReporter::printToSession);
+          runner.run(folder, rows, environment, ProgressReporter::printToSession);
       if (!result.passed()) {
         throw CommandException.failed(result.summary());
       }
@@ -84,6 +86,15 @@ public final class ContractRun extends ShellCommand {
       throw CommandException.failed(folder + " already exists. Specify a new folder.");
     } catch (IOException e) {
       throw CommandException.failed("Cannot run the TCK: " + e.getMessage() + ".");
+    }
+  }
+
+  /** The parser must not do this: compiling can take long, and parsing precedes authorization. */
+  private void requireValidRows() {
+    try {
+      Pattern unused = Pattern.compile(rows);
+    } catch (PatternSyntaxException e) {
+      throw usageError("Invalid value for option '--rows': " + e.getDescription());
     }
   }
 

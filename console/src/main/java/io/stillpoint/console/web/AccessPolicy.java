@@ -96,6 +96,18 @@ final class AccessPolicy {
     return invoker(exchange).map(invoker -> invoker.actor().user());
   }
 
+  Allowance allowanceFor(WebExchange exchange) {
+    Optional<Invoker> invoker = invoker(exchange);
+    if (invoker.isEmpty()) {
+      return Allowance.ANONYMOUS;
+    }
+    if (invoker.get().may(Permission.EDIT_ITEMS)
+        && exchange.path().startsWith(ItemRequest.PATH + "/")) {
+      return Allowance.ITEM_EDITOR;
+    }
+    return invoker.get().may(Permission.ADMINISTER) ? Allowance.ADMINISTRATOR : Allowance.VIEWER;
+  }
+
   boolean mayEdit(WebExchange exchange) {
     return settings.itemExplorer()
         && invoker(exchange).filter(invoker -> invoker.may(Permission.EDIT_ITEMS)).isPresent();

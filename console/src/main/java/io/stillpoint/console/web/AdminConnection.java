@@ -42,7 +42,6 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
   private final Client client = new Client(this::evict);
   private Future<?> timeout;
   private boolean receiving = true;
-  private boolean authenticated;
   private boolean responded;
 
   /** Counts the connection toward the listener's limit until it closes. */
@@ -92,11 +91,9 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private void onHead(HttpRequest request) {
     exchange.setHead(request);
-    authenticated = server.isAuthenticated(exchange);
-    client.setBusy(authenticated);
-    if (authenticated) {
-      exchange.allowLargeBody();
-      // An operator may upload a plugin over a slow link.
+    exchange.setAllowance(server.allowanceFor(exchange));
+    client.setBusy(exchange.allowance().mayBeSlow());
+    if (exchange.allowance().mayBeSlow()) {
       restartTimeout();
     }
     if (HttpUtil.is100ContinueExpected(request)) {
@@ -134,7 +131,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
     responded = true;
     // Every response gets a grace period, or a slow health check's could be evicted unsent.
     client.renewGrace();
-    client.setBusy(authenticated);
+    client.setBusy(exchange.allowance().mayBeSlow());
     channel
         .writeAndFlush(
             exchange.isStreaming() ? LastHttpContent.EMPTY_LAST_CONTENT : exchange.response())

@@ -53,9 +53,9 @@ final class AdminServer implements AutoCloseable {
     /** Sets the response. Runs on a worker thread, and may block. */
     void handle(WebExchange exchange) throws IOException;
 
-    /** Returns whether the headers prove who sent the request. Must not block. */
-    default boolean isAuthenticated(WebExchange exchange) {
-      return false;
+    /** Judges a request by the credential in its headers. Must not block. */
+    default Allowance allowanceFor(WebExchange exchange) {
+      return Allowance.ANONYMOUS;
     }
   }
 
@@ -138,8 +138,8 @@ final class AdminServer implements AutoCloseable {
     return new SslHandler(engine, workers);
   }
 
-  boolean isAuthenticated(WebExchange exchange) {
-    return handler.isAuthenticated(exchange);
+  Allowance allowanceFor(WebExchange exchange) {
+    return handler.allowanceFor(exchange);
   }
 
   /** Has a worker set the response. The result fails if there is none to send. */

@@ -2,6 +2,7 @@ package io.stillpoint.console.web;
 
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.Invoker;
+import io.stillpoint.console.command.SecretMask;
 import io.stillpoint.console.health.CheckResult;
 import io.stillpoint.console.health.HealthMonitor;
 import io.stillpoint.console.metrics.PrometheusFormat;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class Router implements AdminServer.Handler {
   private static final Logger LOG = LoggerFactory.getLogger(Router.class);
   private static final String API = "/api/";
-  private static final int MAX_AUDITED_PATH = 64;
+  private static final int MAX_SHOWN_PATH = 64;
 
   private final MonitoringApi monitoring;
   private final StatusApi status;
@@ -69,7 +70,11 @@ final class Router implements AdminServer.Handler {
   }
 
   @Override
-  public boolean isAuthenticated(WebExchange exchange) {
+  public Allowance allowanceFor(WebExchange exchange) {
+    return access.allowanceFor(exchange);
+  }
+
+  private boolean isAuthenticated(WebExchange exchange) {
     return access.user(exchange).isPresent();
   }
 
@@ -95,7 +100,7 @@ final class Router implements AdminServer.Handler {
       }
       exchange.sendError(exchange.method().equals("POST") ? 409 : 503, Failures.message(e));
     } catch (RuntimeException | LinkageError e) {
-      LOG.error("The admin request for {} failed", exchange.path(), e);
+      LOG.error("The admin request for {} failed", shownPath(exchange), e);
       exchange.sendError(500, "The request failed. See log/stillpoint.log.");
     }
   }
@@ -108,15 +113,19 @@ final class Router implements AdminServer.Handler {
   }
 
   private void auditRefusal(WebExchange exchange, Result result, String error, String detail) {
-    String path = exchange.path();
     new AuditEvent(
             AccessPolicy.actor(access.user(exchange).orElse(""), exchange),
             exchange.method(),
-            path.substring(0, Math.min(path.length(), MAX_AUDITED_PATH)),
+            shownPath(exchange),
             result)
         .with("error", error)
-        .with("detail", detail)
+        .with("detail", SecretMask.maskText(detail))
         .record();
+  }
+
+  private static String shownPath(WebExchange exchange) {
+    String path = SecretMask.maskText(exchange.path());
+    return path.substring(0, Math.min(path.length(), MAX_SHOWN_PATH));
   }
 
   private void get(WebExchange exchange) throws IOException {

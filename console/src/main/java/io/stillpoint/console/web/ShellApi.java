@@ -75,6 +75,10 @@ public final class ShellApi {
   }
 
   void run(Invoker operator, WebExchange exchange, AdminSettings settings) throws IOException {
+    String upload = exchange.header("X-Stillpoint-Upload");
+    if (!upload.isEmpty()) {
+      AccessPolicy.require(operator, Permission.ADMINISTER, Permission.INSTALL_CODE);
+    }
     String[] words =
         new String(exchange.binaryBody().readAllBytes(), StandardCharsets.UTF_8).split("\0", -1);
     boolean reserved =
@@ -85,7 +89,6 @@ public final class ShellApi {
           503, "Too many remote commands are running. This one was not started.");
     }
     try {
-      String upload = exchange.header("X-Stillpoint-Upload");
       Function<Invoker, String> command =
           invoker -> shell.executeAs(invoker, words[0], Arrays.copyOfRange(words, 1, words.length));
       FrameWriter frames = new FrameWriter(exchange.stream());

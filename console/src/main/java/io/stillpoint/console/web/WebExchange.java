@@ -36,12 +36,10 @@ import java.util.stream.Stream;
 final class WebExchange {
   private static final String JSON = "application/json";
   private static final String BEARER = "Bearer ";
-  private static final int MAX_BODY_BYTES = 512 * 1024;
 
-  /** Fits 400 KB of binary values, or of text with many escapes. */
-  private static final int MAX_ITEM_BODY_BYTES = 1024 * 1024;
+  /** Beyond this, the listener does not even read a body in order to skip it. */
+  private static final int MAX_SKIPPED_BYTES = 4 * 1024 * 1024;
 
-  private static final int MAX_ANONYMOUS_BODY_BYTES = 4 * 1024;
   private static final Map<String, String> SECURITY_HEADERS =
       Map.of(
           "Content-Security-Policy",
@@ -56,7 +54,7 @@ final class WebExchange {
   private final InetSocketAddress peer;
   private final InetSocketAddress local;
   private final ByteArrayOutputStream requestBody = new ByteArrayOutputStream();
-  private int maxBodyBytes = MAX_ANONYMOUS_BODY_BYTES;
+  private Allowance allowance = Allowance.ANONYMOUS;
   private long contentLength;
 
   // The defaults serve for the response to a request whose head is malformed.
@@ -95,6 +93,9 @@ final class WebExchange {
       throw new HttpException(411, "A body needs a valid Content-Length.");
     }
     contentLength = HttpUtil.getContentLength(request, 0L);
+    if (contentLength > MAX_SKIPPED_BYTES) {
+      throw tooLarge();
+    }
     try {
       path = Objects.requireNonNullElse(new URI(request.uri()).getRawPath(), "");
     } catch (URISyntaxException e) {
@@ -102,14 +103,17 @@ final class WebExchange {
     }
   }
 
-  /** Raises the limit for the body to that of a signed-in operator. */
-  void allowLargeBody() {
-    maxBodyBytes = path().startsWith(ItemRequest.PATH + "/") ? MAX_ITEM_BODY_BYTES : MAX_BODY_BYTES;
+  void setAllowance(Allowance allowance) {
+    this.allowance = allowance;
+  }
+
+  Allowance allowance() {
+    return allowance;
   }
 
   /** Skips a body that is too large, so that the handler can still report an expired session. */
   void addToBody(byte[] part) {
-    if (contentLength <= maxBodyBytes) {
+    if (contentLength <= allowance.bodyBytes()) {
       requestBody.writeBytes(part);
     }
   }
@@ -162,10 +166,14 @@ final class WebExchange {
     if (!header("Content-Type").startsWith(type)) {
       throw new HttpException(415, "The Content-Type must be " + type + ".");
     }
-    if (contentLength > maxBodyBytes) {
-      throw new HttpException(413, "The request is too large.");
+    if (contentLength > allowance.bodyBytes()) {
+      throw tooLarge();
     }
     return requestBody.toByteArray();
+  }
+
+  private static HttpException tooLarge() {
+    return new HttpException(413, "The request is too large.");
   }
 
   InputStream binaryBody() {

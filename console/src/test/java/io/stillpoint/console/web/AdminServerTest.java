@@ -86,6 +86,9 @@ class AdminServerTest {
       assertStatus(400, server, POST + "Content-Length: -1\r\n\r\n");
       assertStatus(411, server, POST + "Transfer-Encoding: chunked\r\n\r\n");
       assertStatus(413, server, POST + "Content-Length: 5000\r\n\r\n" + " ".repeat(5000));
+      assertStatus(413, server, POST + "Content-Length: 5000000000\r\n\r\n");
+      assertStatus(
+          400, server, POST + "Content-Length: 4000\r\n\r\n" + "[".repeat(2000) + "]".repeat(2000));
       assertStatus(431, server, POST + "X: " + "x".repeat(32_800));
     }
   }

@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /** Collects the warnings and errors that the servers in this JVM log until it is closed. */
 final class CapturedLog implements AutoCloseable {
-  private final Logger logger = (Logger) LoggerFactory.getLogger("io.stillpoint");
-  private final Level level = logger.getLevel();
+  private final Logger logger;
+  private final Level level;
   private final List<String> lines = new CopyOnWriteArrayList<>();
   private final AppenderBase<ILoggingEvent> appender =
       new AppenderBase<>() {
@@ -22,9 +22,20 @@ final class CapturedLog implements AutoCloseable {
       };
 
   CapturedLog() {
+    this("io.stillpoint", Level.WARN);
+  }
+
+  /** Collects the lines of another logger, or from another level on. */
+  CapturedLog(String name, Level least) {
+    logger = (Logger) LoggerFactory.getLogger(name);
+    level = logger.getLevel();
     appender.start();
-    logger.setLevel(Level.WARN);
+    logger.setLevel(least);
     logger.addAppender(appender);
+  }
+
+  List<String> lines() {
+    return List.copyOf(lines);
   }
 
   long count(String text) {

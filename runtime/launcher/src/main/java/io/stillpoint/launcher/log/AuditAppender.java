@@ -19,6 +19,7 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,9 @@ final class AuditAppender extends AppenderBase<ILoggingEvent> {
       new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
   private static final long SUMMARY_INTERVAL_SECONDS = 60;
   private static final int MAX_FLOOD_VALUE_LENGTH = 512;
+
+  /** Even a viewer can repeat these without end. */
+  private static final Set<String> SESSION_ACTIONS = Set.of("sign-in", "sign-out");
 
   private final Logger logger;
   private final Appender<ILoggingEvent> terminal;
@@ -108,6 +112,8 @@ final class AuditAppender extends AppenderBase<ILoggingEvent> {
   /** Whatever may have changed something always gets its own line. */
   private static boolean mayFlood(Map<String, String> fields) {
     return "denied".equals(fields.get("result"))
+        || "InvalidRequest".equals(fields.get("error"))
+        || SESSION_ACTIONS.contains(fields.getOrDefault("action", ""))
         || ("failed".equals(fields.get("result")) && "api".equals(fields.get("source")));
   }
 

@@ -101,6 +101,23 @@ class AuditAppenderTest {
   }
 
   @Test
+  void summarizesWhatAViewerCanRepeat() throws IOException {
+    Actor viewer = new Actor("console", "vic", "192.0.2.1");
+    run(
+        Map.of(),
+        () -> {
+          for (int i = 0; i < 100; i++) {
+            new AuditEvent(viewer, "sign-in", "", Result.DONE).record();
+            new AuditEvent(viewer, "POST", "/api/shell", Result.FAILED)
+                .with("error", "InvalidRequest")
+                .record();
+          }
+        });
+    assertEquals(200, count(lines(), "vic"));
+    assertTrue(lines().size() < 10, lines().size() + " lines");
+  }
+
+  @Test
   void escapesAndLimitsValues() throws IOException {
     String hostile = "\"}\n{\\\033[2J" + (char) 0x2028 + "x".repeat(100_000);
     run(Map.of(), () -> new AuditEvent(ADA, "CreateTable", hostile, Result.DONE).record());
