@@ -7,8 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.wiring.BundleCapability;
 import org.osgi.framework.wiring.BundleRevision;
 import org.slf4j.LoggerFactory;
@@ -36,6 +39,14 @@ public record BackendBundle(String backend, String pid, Bundle bundle) {
       backends.add(new BackendBundle(name.toString(), pid.toString(), bundle));
     }
     return backends;
+  }
+
+  /** Returns the PIDs of all backends, whether or not they run. */
+  public static Set<String> installedPids(BundleContext context) {
+    return Stream.of(context.getBundles())
+        .flatMap(bundle -> declaredBy(bundle).stream())
+        .map(BackendBundle::pid)
+        .collect(Collectors.toSet());
   }
 
   /** Returns the symbolic name and version, for display. */

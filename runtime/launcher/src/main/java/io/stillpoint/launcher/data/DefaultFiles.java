@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Writes the default configuration on the first start, and reads the server-wide settings. */
 public final class DefaultFiles {
@@ -95,7 +96,7 @@ public final class DefaultFiles {
         try {
           ConfigurationFile file = new ConfigurationFile(path.getFileName().toString(), read(path));
           if (file.instance().equals(instance)) {
-            pids.add(file.pid());
+            pids.add(file.pid(Set.of()));
           }
         } catch (IOException e) {
           unreadable = e;
@@ -128,7 +129,7 @@ public final class DefaultFiles {
   public static Map<String, String> settings(Path etc) throws LaunchException {
     try {
       for (Path file : ConfigurationFile.list(etc)) {
-        if (!ConfigurationFile.hasLabel(file)) {
+        if (!ConfigurationFile.mayHaveLabel(file)) {
           read(file);
         }
       }

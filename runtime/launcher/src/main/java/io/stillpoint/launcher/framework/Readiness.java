@@ -2,6 +2,7 @@ package io.stillpoint.launcher.framework;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.server.config.ConfigurationProperties;
 import io.stillpoint.server.config.Development;
 import io.stillpoint.server.config.SuppliedKey;
@@ -27,7 +28,6 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceEvent;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.SynchronousBundleListener;
-import org.osgi.framework.wiring.BundleRevision;
 
 /**
  * Waits until the home instance is serving, the engine has admitted it, any seed is loaded, and the
@@ -297,16 +297,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
     if (etc == null) {
       return true;
     }
-    Set<Object> pids =
-        Stream.of(context.getBundles())
-            .map(bundle -> bundle.adapt(BundleRevision.class))
-            .flatMap(revision -> revision.getDeclaredCapabilities("stillpoint.backend").stream())
-            .map(
-                backend ->
-                    backend
-                        .getAttributes()
-                        .getOrDefault("pid", backend.getRevision().getSymbolicName()))
-            .collect(Collectors.toSet());
+    Set<String> pids = BackendBundle.installedPids(context);
     return StartupSettings.pidOf(home, Path.of(etc), context).stream().anyMatch(pids::contains);
   }
 

@@ -76,8 +76,7 @@ public final class StartupSettings implements BundleActivator {
   }
 
   private void loadAll(BundleContext context, ServiceReference<?> admin) throws IOException {
-    ConfigurationModel model =
-        new ConfigurationModel(LocalSources.read(etc, context::getProperty), List.of());
+    ConfigurationModel model = new ConfigurationModel(LocalSources.read(etc, context), List.of());
     for (Subject subject : model.subjects()) {
       if (subject.isSettings()) {
         load(model.resolve(subject, Optional.empty()).orElseThrow(), context, admin);
@@ -135,7 +134,7 @@ public final class StartupSettings implements BundleActivator {
   private static ConfigurationModel readModel(Path etc, BundleContext context)
       throws LaunchException {
     try {
-      return new ConfigurationModel(LocalSources.read(etc, context::getProperty), List.of());
+      return new ConfigurationModel(LocalSources.read(etc, context), List.of());
     } catch (IOException e) {
       throw new LaunchException(ExitStatus.STORAGE, etc + " cannot be read: " + e.getMessage());
     }

@@ -104,6 +104,10 @@ record ConfigurationPlanner(
     if (old.pid().equals(wanted.pid())) {
       return new Step.Update(wanted);
     }
+    if (old.owner().kind() == Owner.Kind.FILE && old.owner().equals(wanted.owner())) {
+      // The same file name reads as another PID: a backend with a hyphenated PID has come or gone.
+      return new Step.Load(wanted);
+    }
     return whyNeeded(old)
         .filter(why -> guard.holdsData(name))
         .map(why -> refuse(wanted, "It selects another backend than " + old + ", but " + why))

@@ -14,6 +14,7 @@ import io.stillpoint.plugins.config.Configurations.Running;
 import io.stillpoint.server.audit.AuditEvent;
 import io.stillpoint.server.config.ConfigurationAudit;
 import io.stillpoint.server.config.ConfigurationProperties;
+import io.stillpoint.server.config.ServerKeys;
 import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Retry;
 import io.stillpoint.support.concurrent.Threads;
@@ -102,9 +103,7 @@ public final class ConfigurationReconciler implements ConfigurationFiles {
     this.guard = guard;
     this.catalog = catalog;
     configurations = new Configurations(context, admin);
-    watcher =
-        new ConfigurationWatcher(
-            Path.of(context.getProperty("stillpoint.etc")), context::getProperty);
+    watcher = new ConfigurationWatcher(Path.of(context.getProperty("stillpoint.etc")), context);
     lastReconciled = watcher.lastRead();
     deployment.lastKnown().current().values().stream()
         .filter(Declaration::isConfiguration)
@@ -141,7 +140,7 @@ public final class ConfigurationReconciler implements ConfigurationFiles {
           .ifPresent(text -> all.put(each.definition().toString(), text));
     }
     // A listener also reports the deletion of its file, which leaves no running configuration.
-    for (String pid : ModelProblems.LISTENER_PIDS) {
+    for (String pid : ServerKeys.LISTENER_PIDS) {
       configurations.problem(pid).ifPresent(text -> all.put("etc/" + pid + ".cfg", text));
     }
     all.putAll(problems);

@@ -4,7 +4,7 @@ import io.stillpoint.support.concurrent.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.function.UnaryOperator;
+import org.osgi.framework.BundleContext;
 
 /**
  * Reads {@code etc/}, and passes over the states that an editor leaves while it saves. Thread-safe.
@@ -13,13 +13,13 @@ final class ConfigurationWatcher {
   private static final Duration SETTLING_TIME = Duration.ofMillis(250);
 
   private final Path etc;
-  private final UnaryOperator<String> properties;
+  private final BundleContext context;
   private volatile LocalSources settled;
 
-  ConfigurationWatcher(Path etc, UnaryOperator<String> properties) throws IOException {
+  ConfigurationWatcher(Path etc, BundleContext context) throws IOException {
     this.etc = etc;
-    this.properties = properties;
-    settled = LocalSources.read(etc, properties);
+    this.context = context;
+    settled = LocalSources.read(etc, context);
   }
 
   /** Returns the result of the last {@link #read}. Does not block. */
@@ -29,10 +29,10 @@ final class ConfigurationWatcher {
 
   /** Reads the files. Returns their previous state if they are still changing after a moment. */
   synchronized LocalSources read() throws IOException {
-    LocalSources found = LocalSources.read(etc, properties);
+    LocalSources found = LocalSources.read(etc, context);
     if (!found.equals(settled)
         && Wait.pause(SETTLING_TIME)
-        && found.equals(LocalSources.read(etc, properties))) {
+        && found.equals(LocalSources.read(etc, context))) {
       settled = found;
     }
     return settled;

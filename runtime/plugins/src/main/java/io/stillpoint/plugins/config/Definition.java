@@ -6,6 +6,7 @@ import io.stillpoint.server.config.ConfigurationProperties;
 import io.stillpoint.support.config.InstanceKeys;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * An instance, or settings of one component, as one owner defines them. Immutable.
@@ -30,8 +31,12 @@ public record Definition(Owner owner, String pid, boolean factory, Map<String, S
     return new Definition(owner, pid, false, values);
   }
 
-  static Definition of(ConfigurationFile file) {
-    return new Definition(Owner.file(file.toString()), file.pid(), file.hasLabel(), file.values());
+  static Definition of(ConfigurationFile file, Set<String> backendPids) {
+    return new Definition(
+        Owner.file(file.toString()),
+        file.pid(backendPids),
+        file.hasLabel(backendPids),
+        file.values());
   }
 
   /** Returns what Config Admin is to hold. */

@@ -2,17 +2,14 @@ package io.stillpoint.plugins.config;
 
 import io.stillpoint.plugins.Owner;
 import io.stillpoint.plugins.config.ConfigurationModel.Conflict;
-import io.stillpoint.server.config.BackupKeys;
 import io.stillpoint.server.config.ServerKeys;
 import io.stillpoint.support.config.InstanceKeys;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 
 /**
  * Finds the mistakes that show only in a {@link ConfigurationModel} as a whole.
@@ -20,13 +17,6 @@ import java.util.stream.Stream;
  * @param registered the instances that backends have registered, perhaps without a configuration
  */
 record ModelProblems(ConfigurationModel model, Set<String> registered) {
-  static final List<String> LISTENER_PIDS = List.of("io.stillpoint.http", "io.stillpoint.admin");
-
-  private static final List<String> SERVER_PIDS =
-      Stream.of(List.of(ServerKeys.PID), LISTENER_PIDS, List.of(BackupKeys.PID))
-          .flatMap(List::stream)
-          .toList();
-
   /**
    * Returns the mistakes by the place where the operator should look.
    *
@@ -44,7 +34,7 @@ record ModelProblems(ConfigurationModel model, Set<String> registered) {
         report.accept(
             definition.toString(),
             "The file has no effect. Add instance=NAME, or name it after one of "
-                + String.join(", ", SERVER_PIDS)
+                + String.join(", ", ServerKeys.ALL_PIDS)
                 + ".");
       }
     }
@@ -96,6 +86,6 @@ record ModelProblems(ConfigurationModel model, Set<String> registered) {
   }
 
   static boolean configuresServer(Definition definition) {
-    return !definition.factory() && SERVER_PIDS.contains(definition.pid());
+    return !definition.factory() && ServerKeys.ALL_PIDS.contains(definition.pid());
   }
 }

@@ -14,7 +14,7 @@ import org.osgi.framework.Version;
  * A backend jar and its parsed manifest.
  *
  * @param file the location; install only private copies, which cannot change after verification
- * @param backend the backend name, such as {@code sqlite}
+ * @param backends the backends that it provides; never empty
  * @param schema the version of the layout that it gives its databases; 0 if it declares none
  * @param sha256 the digest of the file in lowercase hexadecimal
  * @param imports the Import-Package clauses
@@ -25,7 +25,7 @@ public record PluginJar(
     Path file,
     String symbolicName,
     Version version,
-    String backend,
+    List<BackendNames> backends,
     int schema,
     String sha256,
     List<Clause> imports,
@@ -34,9 +34,15 @@ public record PluginJar(
   private static final String CAPABILITY = "stillpoint.backend";
 
   public PluginJar {
+    backends = List.copyOf(backends);
     imports = List.copyOf(imports);
     requirements = List.copyOf(requirements);
     bundles = List.copyOf(bundles);
+  }
+
+  /** Returns the name of its first backend, such as {@code sqlite}. */
+  public String backend() {
+    return backends.get(0).backend();
   }
 
   /** Returns the symbolic name and version, for display. */
@@ -74,29 +80,28 @@ public record PluginJar(
               + "docs/writing-a-backend/README.md.");
     }
     String symbolicName = name.get(0).names().get(0);
-    if (!symbolicName.matches("[A-Za-z0-9_.-]{1,200}")) {
-      throw new RejectedJarException(
-          displayName + " has the symbolic name '" + symbolicName + "', which is not allowed.");
-    }
-    String backend =
+    List<BackendNames> backends =
         Clause.parse(headers.getValue("Provide-Capability")).stream()
             .filter(clause -> clause.names().contains(CAPABILITY))
-            .map(clause -> clause.attributes().getOrDefault(CAPABILITY, symbolicName))
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    new RejectedJarException(
-                        displayName
-                            + " ("
-                            + symbolicName
-                            + ") is not a backend: its manifest provides no capability '"
-                            + CAPABILITY
-                            + "' (docs/writing-a-backend/README.md). Only backends can be installed."));
+            .map(clause -> BackendNames.of(symbolicName, clause.attributes()))
+            .toList();
+    if (backends.isEmpty()) {
+      throw new RejectedJarException(
+          displayName
+              + " ("
+              + symbolicName
+              + ") is not a backend: its manifest provides no capability '"
+              + CAPABILITY
+              + "' (docs/writing-a-backend/README.md). Only backends can be installed.");
+    }
+    for (BackendNames names : backends) {
+      names.requireUsable(displayName);
+    }
     return new PluginJar(
         file,
         symbolicName,
         version(headers, displayName),
-        backend,
+        backends,
         schema(headers.getValue("Provide-Capability"), displayName),
         sha256,
         Clause.parse(headers.getValue("Import-Package")),
@@ -143,7 +148,7 @@ public record PluginJar(
   static Optional<Release> release(Path file) {
     try {
       PluginJar unhashed = read(file, "", file.toString());
-      return Optional.of(new Release(unhashed.backend, unhashed.version, unhashed.schema));
+      return Optional.of(new Release(unhashed.backend(), unhashed.version, unhashed.schema));
     } catch (RejectedJarException e) {
       return Optional.empty();
     }

@@ -5,6 +5,7 @@ import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundles;
 import io.stillpoint.plugins.Consent;
+import io.stillpoint.plugins.jar.BackendNames;
 import io.stillpoint.plugins.jar.JarVerifier;
 import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.plugins.jar.RejectedJarException;
@@ -81,6 +82,7 @@ final class BundlePlanner {
 
   /** Checks a jar's content, and its requirements against this server. */
   void requireRunnable(PluginJar jar) throws RejectedJarException {
+    requireDistinctNames(jar);
     List<String> missing = requirements.missing(jar);
     if (!missing.isEmpty()) {
       throw new RejectedJarException(
@@ -89,6 +91,16 @@ final class BundlePlanner {
     if (!jar.sha256().equals(lastVerified)) {
       JarVerifier.verify(jar);
       lastVerified = jar.sha256();
+    }
+  }
+
+  private void requireDistinctNames(PluginJar jar) throws RejectedJarException {
+    for (BackendBundle other : bundles.all()) {
+      BackendNames taken =
+          new BackendNames(other.bundle().getSymbolicName(), other.backend(), other.pid());
+      for (BackendNames names : jar.backends()) {
+        names.requireDistinctFrom(taken);
+      }
     }
   }
 

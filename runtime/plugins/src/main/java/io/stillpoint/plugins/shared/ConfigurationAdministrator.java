@@ -164,10 +164,6 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
           "For the name of an instance, use " + InstanceKeys.NAME.allowed() + ".");
     }
     String pid = plugins.find(backend).pid();
-    if (!pid.matches("\\w[\\w.]*")) {
-      throw new AdminException(
-          "No file can be named after the PID of the backend " + backend + ".");
-    }
     return Definition.ofInstance(Owner.DEPLOYMENT, pid, name, Map.of());
   }
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +30,8 @@ class ConfigurationModelTest {
   }
 
   private ConfigurationModel model(Definition... declared) throws IOException {
-    return new ConfigurationModel(LocalSources.read(etc, name -> null), List.of(declared));
+    return new ConfigurationModel(
+        LocalSources.read(etc, name -> null, Set.of()), List.of(declared));
   }
 
   private static Definition declared(String pid, Map<String, String> values) {
@@ -104,6 +106,7 @@ class ConfigurationModelTest {
                 Owner.option("--database"), "acme", "main", Map.of("host", "db")));
 
     assertEquals(
-        options, LocalSources.read(etc, ServerOptions.toProperties(options)::get).definitions());
+        options,
+        LocalSources.read(etc, ServerOptions.toProperties(options)::get, Set.of()).definitions());
   }
 }

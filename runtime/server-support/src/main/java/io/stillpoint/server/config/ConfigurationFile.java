@@ -9,11 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -126,23 +128,36 @@ public record ConfigurationFile(String name, Map<String, String> values) {
     throw new IllegalArgumentException("The value of " + key + " refers to itself.");
   }
 
-  /** Returns the PID, which is a factory PID if the file has a label. */
-  public String pid() {
-    return name.substring(0, hasLabel() ? name.indexOf('-') : name.lastIndexOf('.'));
+  /**
+   * Returns the PID, which is a factory PID if the file has a label. Both may contain hyphens, so
+   * {@code acme-db-main.cfg} belongs to {@code acme-db} if a backend has that PID. Otherwise the
+   * first hyphen begins the label.
+   */
+  public String pid(Set<String> backendPids) {
+    String stem = stem();
+    return backendPids.stream()
+        .filter(pid -> belongsTo(stem, pid))
+        .min(Comparator.comparingInt(String::length))
+        .orElse(stem.indexOf('-') > 0 ? stem.substring(0, stem.indexOf('-')) : stem);
+  }
+
+  /** Returns whether a file name without its extension is a PID, with or without a label. */
+  public static boolean belongsTo(String stem, String pid) {
+    return stem.equals(pid) || stem.startsWith(pid + "-");
   }
 
   /** Returns whether the file is one of several for its PID, as that of an instance is. */
-  public boolean hasLabel() {
-    return hasLabel(name);
+  public boolean hasLabel(Set<String> backendPids) {
+    return !pid(backendPids).equals(stem());
   }
 
-  /** Like {@link #hasLabel()}, for a file that has not been read. */
-  public static boolean hasLabel(Path file) {
-    return hasLabel(file.getFileName().toString());
+  /** Returns whether a file may be an instance's, whichever backends are installed. */
+  public static boolean mayHaveLabel(Path file) {
+    return file.getFileName().toString().indexOf('-') > 0;
   }
 
-  private static boolean hasLabel(String name) {
-    return name.indexOf('-') > 0;
+  private String stem() {
+    return name.substring(0, name.lastIndexOf('.'));
   }
 
   /** Returns the name of the instance that the file defines, or an empty string. */

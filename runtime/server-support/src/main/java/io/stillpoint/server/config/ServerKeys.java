@@ -10,7 +10,9 @@ import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.support.config.Setting;
 import io.stillpoint.support.config.SettingType;
 import io.stillpoint.support.config.SettingsSchema;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Declares the settings in {@code etc/stillpoint.cfg} that the launcher or the plugins bundle
@@ -23,6 +25,15 @@ public final class ServerKeys {
 
   /** The name of the file in {@code etc/}. */
   public static final String FILE = PID + ".cfg";
+
+  public static final List<String> LISTENER_PIDS =
+      List.of("io.stillpoint.http", "io.stillpoint.admin");
+
+  /** The PIDs of all the server's own configurations. */
+  public static final List<String> ALL_PIDS =
+      Stream.of(List.of(PID), LISTENER_PIDS, List.of(BackupKeys.PID))
+          .flatMap(List::stream)
+          .toList();
 
   /** The highest value of both limits on the audit trail. */
   public static final int MAX_AUDIT_RETENTION = 99_999;

@@ -9,6 +9,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,8 +30,8 @@ class ConfigurationFileTest {
     ConfigurationFile file =
         read("a.b-c-d.e.cfg", "instance=${env:NOT_SET:-one} \npath=${data}/${instance}.db");
     assertEquals(Map.of("instance", "one", "path", "/srv/one.db"), file.values());
-    assertEquals("a.b", file.pid());
-    assertTrue(file.hasLabel());
+    assertEquals("a.b", file.pid(Set.of()));
+    assertTrue(file.hasLabel(Set.of()));
   }
 
   @Test
