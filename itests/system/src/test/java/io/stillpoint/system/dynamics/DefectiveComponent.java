@@ -67,6 +67,9 @@ public final class DefectiveComponent {
   /** Passes the probe, but fails every third read or commit of users' tables. */
   public static final String FAILS_SOME_USER_CALLS = "failsSomeUserCalls";
 
+  /** Like {@link #FAILS_SOME_USER_CALLS}, but claims that the database is unavailable. */
+  public static final String FEIGNS_OUTAGES = "feignsOutages";
+
   /** Passes the probe, but throws a runtime exception from each range read of users' tables. */
   public static final String FAILS_USER_SCANS = "failsUserScans";
 

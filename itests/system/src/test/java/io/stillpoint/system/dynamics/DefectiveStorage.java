@@ -1,6 +1,7 @@
 package io.stillpoint.system.dynamics;
 
 import io.stillpoint.api.error.InternalException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
@@ -43,9 +44,11 @@ final class DefectiveStorage implements InvocationHandler {
     if (method.getReturnType() == CompletionStage.class) {
       Deadline deadline = (Deadline) arguments[arguments.length - 1];
       if (defect.equals(DefectiveComponent.FAILS_SOME_USER_CALLS)
-          && belongsToUser(tableOf(arguments[0]), deadline)
-          && userCalls.incrementAndGet() % 3 == 0) {
+          && isThirdUserCall(arguments[0], deadline)) {
         return failure();
+      } else if (defect.equals(DefectiveComponent.FEIGNS_OUTAGES)
+          && isThirdUserCall(arguments[0], deadline)) {
+        return CompletableFuture.failedStage(new TransientException("planted defect"));
       } else if (arguments[0] instanceof RangeRequest request) {
         return range(request, deadline);
       } else if (arguments[0] instanceof Batch batch) {
@@ -53,6 +56,10 @@ final class DefectiveStorage implements InvocationHandler {
       }
     }
     return DefectiveComponent.forward(real, method, arguments);
+  }
+
+  private boolean isThirdUserCall(Object firstArgument, Deadline deadline) {
+    return belongsToUser(tableOf(firstArgument), deadline) && userCalls.incrementAndGet() % 3 == 0;
   }
 
   private static TableRevision tableOf(Object firstArgument) {

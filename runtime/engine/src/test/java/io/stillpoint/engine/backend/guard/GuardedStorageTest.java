@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.backend.ScanOrder;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.InternalException;
+import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
@@ -27,8 +28,10 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.admin.CallCounts.Tally;
 import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.support.concurrent.Stages;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -137,6 +140,43 @@ class GuardedStorageTest {
   private static boolean isSame(Method one, Method other) {
     return one.getName().equals(other.getName())
         && Arrays.equals(one.getParameterTypes(), other.getParameterTypes());
+  }
+
+  @Test
+  void countsRefusalsAsAnswers() {
+    Tally answer = new Tally(1, 0, 0);
+    assertEquals(
+        answer, countCommit(() -> CommitOutcome.of(() -> new CommitOutcome.Mismatch(Map.of()))));
+    assertEquals(answer, countCommit(throwing(new LimitExceededException("busy"))));
+  }
+
+  @Test
+  void countsDefectsAsErrors() {
+    Tally error = new Tally(1, 1, 0);
+    assertEquals(error, countCommit(throwing(new InternalException("defect"))));
+    assertEquals(error, countCommit(throwing(new IllegalStateException("defect"))));
+  }
+
+  @Test
+  void countsOutagesAsUnanswered() {
+    Tally unanswered = new Tally(1, 0, 1);
+    assertEquals(
+        unanswered, countCommit(() -> CommitOutcome.of(() -> new CommitOutcome.Unknown("lost"))));
+    assertEquals(unanswered, countCommit(throwing(new RuntimeException(new IOException("reset")))));
+    assertEquals(unanswered, countCommit(CompletableFuture::new));
+  }
+
+  private static Behavior throwing(RuntimeException failure) {
+    return () -> {
+      throw failure;
+    };
+  }
+
+  private Tally countCommit(Behavior behavior) {
+    guarded(behavior).commit(anyBatch(), defaultDeadline());
+    // A negative grace makes a call that is still running overdue.
+    monitor.cancelOverdueCalls(Duration.ofMinutes(-1));
+    return monitor.counters().total().of("commit");
   }
 
   @Test

@@ -1,0 +1,168 @@
+package io.stillpoint.system.kill;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.fixtures.postgres.TestServer;
+import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.system.dynamics.BundleJar;
+import io.stillpoint.system.dynamics.DefectiveComponent;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+
+/**
+ * Updates the home's own bundle on the first of two servers. Clients of both compete for one item
+ * throughout, and half of their conditions fail.
+ */
+@Tag("RT-6")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ProbationIT {
+  private static final String PLUGINS = "backend:list --plugins";
+  private static final ExecutorService CLIENTS = Executors.newCachedThreadPool();
+
+  @TempDir static Path folder;
+  private static TestDeployment deployment;
+  private static ServerProcess canary;
+
+  @BeforeAll
+  static void startServersAndClients() throws Exception {
+    deployment = new TestDeployment(folder);
+    canary = deployment.join();
+    deployment.join();
+    CountingLoad.createTable(canary);
+    // No version of these tests may get as far as the second server.
+    canary.command("setting:set rollout.canaryMillis=600000");
+    deployment.servers.forEach(server -> CLIENTS.execute(() -> compete(server)));
+  }
+
+  @AfterAll
+  static void stop() {
+    CLIENTS.shutdownNow();
+    deployment.close();
+  }
+
+  @Test
+  @Order(1)
+  void rollsBackVersionWithErrors() throws Exception {
+    assertRolledBack(DefectiveComponent.FAILS_SOME_USER_CALLS, "had errors");
+  }
+
+  @Test
+  @Order(1)
+  @Tag("slow")
+  void rollsBackVersionThatFeignsAnOutage() throws Exception {
+    assertRolledBack(DefectiveComponent.FEIGNS_OUTAGES, "timed out or was unavailable");
+  }
+
+  @Test
+  void keepsVersionThroughFailedConditionsConflictsAndAnOutage() throws Exception {
+    canary.command("backend:update --local " + jar("9.1.0", 0, ""));
+    awaitOutput(PLUGINS, "9.1.0 is on probation, and has served [1-9]");
+    allowConnections(false);
+    try {
+      TestServer.execute(
+          "postgres",
+          "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '"
+              + deployment.home
+              + "'");
+      awaitOutput(PLUGINS, "The time does not count");
+    } finally {
+      allowConnections(true);
+    }
+    awaitOutput(PLUGINS, "9.1.0 is on probation, and has served \\d+ of 600 s. 'pg' failed");
+  }
+
+  @Test
+  void staysOnProbationAfterRestart() throws Exception {
+    canary.command("backend:update --local " + jar("9.2.0", 0, ""));
+    canary.stop();
+    canary.start();
+    awaitOutput(PLUGINS, "9.2.0 is on probation, and has served [1-9]");
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  @Tag("slow")
+  void keepsFailedVersionThatHasRaisedTheSchema() throws Exception {
+    canary.command(
+        "backend:update --local --upgrade-schema "
+            + jar("9.3.0", 1, DefectiveComponent.FAILS_SOME_USER_CALLS));
+    awaitOutput("health:check", "9.3.0 has failed its probation");
+    canary.stop();
+    canary.start();
+    awaitOutput(PLUGINS, "9.3.0 has failed its probation.*so it stays");
+  }
+
+  private static void assertRolledBack(String defect, String finding) throws Exception {
+    Path jar = jar("9.0.0." + defect, 0, defect);
+    String reason = "'pg' " + finding + " in \\w+: \\d+ of \\d+ calls";
+    String result = deployment.local(0, "backend:update " + jar);
+    assertTrue(result.startsWith("1\n") && contains(result, reason), result);
+    awaitOutput(PLUGINS, "postgres +\\S+ +distribution");
+    assertTrue(contains(deployment.audit(0), "probation.*" + reason));
+    assertEquals(1, BundleJar.startedBy(jar).size(), "servers that ran the version");
+  }
+
+  private static Path jar(String version, int schemaIncrease, String defect) throws Exception {
+    return BundleJar.shipped(
+        "postgres", folder.resolve(version + ".jar"), version, schemaIncrease, defect);
+  }
+
+  private static void allowConnections(boolean allowed) {
+    TestServer.execute(
+        "postgres", "ALTER DATABASE " + deployment.home + " ALLOW_CONNECTIONS " + allowed);
+  }
+
+  private static void compete(ServerProcess server) {
+    try (DynamoDbClient sdk = Workloads.connect(server)) {
+      while (!CLIENTS.isShutdown() && Wait.pause(Duration.ofMillis(100))) {
+        increment(sdk, "attribute_exists(absent)");
+        increment(sdk, "attribute_not_exists(absent)");
+      }
+    }
+  }
+
+  private static void increment(DynamoDbClient sdk, String condition) {
+    try {
+      sdk.updateItem(
+          update ->
+              update
+                  .tableName(CountingLoad.TABLE)
+                  .key(Map.of("id", AttributeValue.fromS("contested")))
+                  .conditionExpression(condition)
+                  .updateExpression("ADD n :one")
+                  .expressionAttributeValues(Map.of(":one", AttributeValue.fromN("1"))));
+    } catch (SdkException expected) {
+      // The tests are about what the server makes of these failures.
+    }
+  }
+
+  private static void awaitOutput(String command, String regex) throws Exception {
+    Deadline deadline = Deadline.after(Duration.ofMinutes(2));
+    for (String output = canary.shell(command);
+        !contains(output, regex);
+        output = canary.shell(command)) {
+      assertTrue(!deadline.hasPassed() && Wait.pause(Duration.ofMillis(500)), output);
+    }
+  }
+
+  private static boolean contains(String text, String regex) {
+    return Pattern.compile(regex).matcher(text).find();
+  }
+}

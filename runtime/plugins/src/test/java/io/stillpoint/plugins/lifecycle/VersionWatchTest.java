@@ -1,0 +1,99 @@
+package io.stillpoint.plugins.lifecycle;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.engine.admin.CallCounts;
+import io.stillpoint.engine.admin.CallCounts.Tally;
+import io.stillpoint.engine.admin.CallStatistics;
+import io.stillpoint.engine.admin.CallStatistics.Availability;
+import io.stillpoint.engine.admin.PluginStanding;
+import io.stillpoint.plugins.jar.ProbationState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("RT-6")
+class VersionWatchTest {
+  private static final Duration CANARY_TIME = Duration.ofSeconds(5);
+
+  private Availability availability = Availability.SERVING;
+  private CallCounts own = CallCounts.NONE;
+  private CallCounts peer = reads(new Tally(1_000, 0, 0));
+  private String peerVersion = "1.0.0";
+  private Optional<String> check = Optional.empty();
+
+  private final CallStatistics statistics =
+      new CallStatistics() {
+        @Override
+        public Reading read(String instance) {
+          return new Reading(availability, own, own);
+        }
+
+        @Override
+        public List<PeerReading> readPeers(String instance) {
+          return List.of(new PeerReading("peer", Map.of("acme", peerVersion), peer));
+        }
+      };
+
+  private final VersionWatch watch =
+      new VersionWatch(
+          "acme",
+          ProbationState.begun("2.0.0", false),
+          Map.of("main", CallCounts.NONE),
+          statistics,
+          instance -> check);
+
+  @Test
+  void endsIdleCanaryOnlyOnceTheCheckPasses() {
+    check = Optional.of("It timed out.");
+    observe(Tally.ZERO, Tally.ZERO);
+    assertEquals(4, servedSeconds());
+    check = Optional.empty();
+    observe(Tally.ZERO, Tally.ZERO);
+    assertTrue(servedSeconds() >= 5);
+  }
+
+  @Test
+  void countsNoTimeWhileTheInstanceIsDown() {
+    availability = Availability.DOWN;
+    observe(Tally.ZERO, Tally.ZERO);
+    assertEquals(0, servedSeconds());
+  }
+
+  @Test
+  void takesNoSilentPeerForAWitness() {
+    observe(new Tally(10, 0, 10), Tally.ZERO);
+    assertEquals(0, servedSeconds());
+  }
+
+  @Test
+  void takesNoPeerWithTheSameVersionForAnExcuse() {
+    peerVersion = "2.0.0";
+    observe(new Tally(10, 10, 0), new Tally(10, 10, 0));
+    assertInstanceOf(PluginStanding.Failed.class, watch.standing());
+  }
+
+  /** Observes half a minute with the given calls per second. */
+  private void observe(Tally here, Tally there) {
+    for (int i = 0; i < 30; i++) {
+      own = own.plus(reads(here));
+      peer = peer.plus(reads(there));
+      watch.observe(List.of("main"), CANARY_TIME);
+    }
+  }
+
+  private long servedSeconds() {
+    return assertInstanceOf(PluginStanding.OnProbation.class, watch.standing())
+        .served()
+        .toSeconds();
+  }
+
+  private static CallCounts reads(Tally tally) {
+    return new CallCounts(Map.of("read", tally));
+  }
+}
