@@ -20,9 +20,13 @@ record FailureRate(long failures, long calls) {
     return failures == 0 ? 0 : (double) failures / Math.max(failures, calls);
   }
 
+  boolean isManyTimes(FailureRate other) {
+    return share() > FACTOR * other.share();
+  }
+
   /** Returns whether over four times the share fails, or under half the share succeeds. */
   boolean isWellAbove(FailureRate other) {
-    return share() > Math.min(FACTOR * other.share(), (1 + other.share()) / 2);
+    return isManyTimes(other) || share() > (1 + other.share()) / 2;
   }
 
   @Override

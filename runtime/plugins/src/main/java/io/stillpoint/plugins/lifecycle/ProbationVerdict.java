@@ -84,7 +84,7 @@ record ProbationVerdict(Kind kind, String evidence) {
             counts -> FailureRate.ofErrors(counts.of(operation)),
             failing.withoutLast(REPORT_DELAY).own(),
             before,
-            failing.others());
+            othersSinceTheirFirstError(failing));
     return rates.describeIf(
         rates.own().failures() >= MIN_FAILURES && rates.standsOut(), "had errors in " + operation);
   }
@@ -97,12 +97,18 @@ record ProbationVerdict(Kind kind, String evidence) {
             counts -> FailureRate.ofErrors(counts.total()),
             settled.own(),
             before,
-            failing.others());
+            othersSinceTheirFirstError(failing));
     return rates.describeIf(
         settled.includes(Availability.QUARANTINED)
             && rates.own().failures() >= MIN_ERRORS_IN_QUARANTINE
             && rates.standsOut(),
         "violated the storage contract repeatedly");
+  }
+
+  /** Leaves out the late reports of the time before a fault that all servers share. */
+  private static CallCounts othersSinceTheirFirstError(CallHistory history) {
+    CallHistory affected = history.fromFirst(sample -> sample.others().total().errors() > 0);
+    return (affected.samples().isEmpty() ? history : affected).others();
   }
 
   private static Optional<String> unanswered(
@@ -183,7 +189,8 @@ record ProbationVerdict(Kind kind, String evidence) {
     }
 
     boolean standsOut() {
-      return own.isWellAbove(before) && own.isWellAbove(others);
+      // Reports cover other seconds than this server's samples, so they need the wider margin.
+      return own.isWellAbove(before) && own.isManyTimes(others);
     }
 
     Optional<String> describeIf(boolean found, String finding) {
