@@ -369,21 +369,25 @@ class RolloutIT {
     Set<String> before = deployment.versions();
     String jar = deployment.release("1.7.0", 1, "");
     succeeds(deployment.local(0, "setting:set rollout.canaryMillis=3600000"));
-    FutureTask<String> command =
-        new FutureTask<>(() -> deployment.local(0, "backend:update " + jar));
-    new Thread(command).start();
-    awaitOutput(1, "job:list", output -> output.contains("is the canary"));
-    String job =
-        Pattern.compile("(rollout-\\w+).*is the canary")
-            .matcher(deployment.local(1, "job:list"))
-            .results()
-            .findAny()
-            .orElseThrow()
-            .group(1);
-    succeeds(deployment.local(2, "job:cancel " + job));
-    fails(command.get(), "An operator has canceled it");
-    succeeds(deployment.local(0, "setting:set rollout.canaryMillis=0"));
-    assertEquals(1, BundleJar.startedBy(folder.resolve(jar).normalize()).size());
+    try {
+      FutureTask<String> command =
+          new FutureTask<>(() -> deployment.local(0, "backend:update " + jar));
+      new Thread(command).start();
+      awaitOutput(1, "job:list", output -> output.contains("is the canary"));
+      String job =
+          Pattern.compile("(rollout-\\w+).*is the canary")
+              .matcher(deployment.local(1, "job:list"))
+              .results()
+              .findAny()
+              .orElseThrow()
+              .group(1);
+      succeeds(deployment.local(2, "job:cancel " + job));
+      fails(command.get(), "An operator has canceled it");
+    } finally {
+      succeeds(deployment.local(0, "setting:set rollout.canaryMillis=0"));
+    }
+    assertAudited(0, "com.acme 1.7.0");
+    assertFalse((deployment.audit(1) + deployment.audit(2)).contains("com.acme 1.7.0"));
     assertEquals(before, deployment.versions());
   }
 
