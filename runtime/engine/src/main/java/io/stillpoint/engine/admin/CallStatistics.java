@@ -22,10 +22,12 @@ public interface CallStatistics {
   /**
    * What this server knows of an instance.
    *
+   * @param embedded whether the instance is not down, and no other server can use its database
    * @param total the calls since the backend registered the instance
    * @param recent those of the last one to two minutes
    */
-  record Reading(Availability availability, CallCounts total, CallCounts recent) {}
+  record Reading(
+      Availability availability, boolean embedded, CallCounts total, CallCounts recent) {}
 
   /**
    * Another server's total in its last report. The report may be of any age, so only the difference

@@ -32,7 +32,9 @@ public final class ReportedCalls implements CallStatistics {
   @Override
   public Reading read(String instance) {
     CallCounters counters = backends.services().counters(instance);
-    return new Reading(availability(instance), counters.total(), counters.recent());
+    Availability availability = availability(instance);
+    boolean embedded = availability != Availability.DOWN && !backends.isShared(instance);
+    return new Reading(availability, embedded, counters.total(), counters.recent());
   }
 
   private Availability availability(String instance) {

@@ -10,6 +10,7 @@ import io.stillpoint.plugins.jar.PluginStore;
 import io.stillpoint.plugins.jar.ProbationState;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.plugins.jar.Source;
+import io.stillpoint.plugins.probation.Probation;
 import io.stillpoint.server.audit.Actor;
 import io.stillpoint.server.audit.AuditEvent;
 import io.stillpoint.support.concurrent.Failures;

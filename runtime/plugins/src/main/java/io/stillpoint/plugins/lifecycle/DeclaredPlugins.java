@@ -19,6 +19,7 @@ import io.stillpoint.plugins.jar.PluginStore;
 import io.stillpoint.plugins.jar.ProbationState;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.plugins.jar.Source;
+import io.stillpoint.plugins.probation.Probation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -28,6 +28,7 @@ import io.stillpoint.plugins.jar.ProbationState;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.plugins.jar.Source;
 import io.stillpoint.plugins.jar.TrustPolicy;
+import io.stillpoint.plugins.probation.Probation;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -127,7 +128,7 @@ public final class PluginManager implements Plugins {
     repeat(deferred::poll, POLL_INTERVAL);
     repeat(watcher::poll, POLL_INTERVAL);
     repeat(rollback::poll, POLL_INTERVAL);
-    repeat(probation::observe, VersionWatch.INTERVAL);
+    repeat(probation::observe, Probation.INTERVAL);
   }
 
   private void repeat(Runnable task, Duration interval) {

@@ -3,6 +3,7 @@ package io.stillpoint.plugins.lifecycle;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundles;
 import io.stillpoint.plugins.StuckPlugin;
+import io.stillpoint.plugins.probation.Probation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -13,6 +13,7 @@ import io.stillpoint.plugins.jar.ProbationState;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.plugins.jar.Source;
 import io.stillpoint.plugins.jar.TrustPolicy;
+import io.stillpoint.plugins.probation.Probation;
 import io.stillpoint.support.concurrent.Failures;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,7 +5,9 @@ import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.CommitOutcome;
-import java.io.IOException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -41,8 +43,15 @@ public enum CallOutcome {
     // An outage stays an outage if a backend neglects to translate its driver's exception.
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
             .limit(MAX_CAUSES)
-            .anyMatch(cause -> cause instanceof IOException || cause instanceof TimeoutException)
+            .anyMatch(CallOutcome::isNetworkFailure)
         ? UNANSWERED
         : ERROR;
+  }
+
+  private static boolean isNetworkFailure(Throwable cause) {
+    return cause instanceof SocketException
+        || cause instanceof SocketTimeoutException
+        || cause instanceof UnknownHostException
+        || cause instanceof TimeoutException;
   }
 }

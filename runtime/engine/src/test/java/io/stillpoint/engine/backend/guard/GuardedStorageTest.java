@@ -34,6 +34,7 @@ import io.stillpoint.support.concurrent.Stages;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -154,7 +155,7 @@ class GuardedStorageTest {
   void countsDefectsAsErrors() {
     Tally error = new Tally(1, 1, 0);
     assertEquals(error, countCommit(throwing(new InternalException("defect"))));
-    assertEquals(error, countCommit(throwing(new IllegalStateException("defect"))));
+    assertEquals(error, countCommit(throwing(new RuntimeException(new IOException("malformed")))));
   }
 
   @Test
@@ -162,7 +163,8 @@ class GuardedStorageTest {
     Tally unanswered = new Tally(1, 0, 1);
     assertEquals(
         unanswered, countCommit(() -> CommitOutcome.of(() -> new CommitOutcome.Unknown("lost"))));
-    assertEquals(unanswered, countCommit(throwing(new RuntimeException(new IOException("reset")))));
+    assertEquals(
+        unanswered, countCommit(throwing(new RuntimeException(new SocketException("reset")))));
     assertEquals(unanswered, countCommit(CompletableFuture::new));
   }
 

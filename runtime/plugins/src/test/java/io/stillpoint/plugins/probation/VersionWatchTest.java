@@ -1,4 +1,4 @@
-package io.stillpoint.plugins.lifecycle;
+package io.stillpoint.plugins.probation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -31,7 +31,7 @@ class VersionWatchTest {
       new CallStatistics() {
         @Override
         public Reading read(String instance) {
-          return new Reading(availability, own, own);
+          return new Reading(availability, false, own, own);
         }
 
         @Override

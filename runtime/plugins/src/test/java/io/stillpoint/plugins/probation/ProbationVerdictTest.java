@@ -1,4 +1,4 @@
-package io.stillpoint.plugins.lifecycle;
+package io.stillpoint.plugins.probation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.stillpoint.engine.admin.CallCounts;
 import io.stillpoint.engine.admin.CallCounts.Tally;
 import io.stillpoint.engine.admin.CallStatistics.Availability;
-import io.stillpoint.plugins.lifecycle.ProbationVerdict.Kind;
+import io.stillpoint.plugins.probation.ProbationVerdict.Kind;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
@@ -121,6 +121,30 @@ class ProbationVerdictTest {
     before = unanswered(100);
     serve(30, unanswered(100), IDLE);
     assertEquals(Set.of(Kind.UNCLEAR), seen);
+  }
+
+  @Test
+  void failsVersionThatKeepsDisconnectingWhileOthersAreFine() {
+    for (int i = 0; i < 10; i++) {
+      serve(5, FINE, FINE);
+      observe(5, Availability.DOWN, IDLE, FINE);
+    }
+    assertEquals(Kind.FAILING, ProbationVerdict.of(before, history).kind());
+  }
+
+  @Test
+  void forgivesReconnectingLaterThanTheOthers() {
+    observe(6, Availability.DOWN, IDLE, FINE);
+    observe(60, Availability.DOWN, IDLE, IDLE);
+    observe(20, Availability.DOWN, IDLE, FINE);
+    serve(20, FINE, FINE);
+    assertNeverFailedAndIs(Kind.WORKING);
+  }
+
+  @Test
+  void failsEmbeddedVersionThatIsQuarantinedForHanging() {
+    observe(1, Availability.QUARANTINED, unanswered(5), IDLE);
+    assertEquals(Kind.FAILING, ProbationVerdict.ofEmbedded(before, history).kind());
   }
 
   private static CallCounts errors(int percent) {

@@ -1,4 +1,4 @@
-package io.stillpoint.plugins.lifecycle;
+package io.stillpoint.plugins.probation;
 
 import io.stillpoint.engine.admin.CallCounts;
 import io.stillpoint.engine.admin.CallStatistics;
@@ -34,6 +34,8 @@ final class InstanceWatch {
     history =
         history.with(new CallHistory.Sample(now.availability(), now.total().since(last), others));
     last = now.total();
-    return ProbationVerdict.of(before, history);
+    return now.embedded()
+        ? ProbationVerdict.ofEmbedded(before, history)
+        : ProbationVerdict.of(before, history);
   }
 }

@@ -1,4 +1,4 @@
-package io.stillpoint.plugins.lifecycle;
+package io.stillpoint.plugins.probation;
 
 import io.stillpoint.engine.admin.CallCounts.Tally;
 import java.util.Locale;
@@ -6,6 +6,10 @@ import java.util.Locale;
 /** How many of some calls have failed. */
 record FailureRate(long failures, long calls) {
   private static final int FACTOR = 4;
+
+  static FailureRate ofAll(Tally tally) {
+    return new FailureRate(tally.errors() + tally.unanswered(), tally.calls());
+  }
 
   static FailureRate ofErrors(Tally tally) {
     return new FailureRate(tally.errors(), tally.calls());

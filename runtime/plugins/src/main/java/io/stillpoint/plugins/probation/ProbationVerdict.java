@@ -1,9 +1,9 @@
-package io.stillpoint.plugins.lifecycle;
+package io.stillpoint.plugins.probation;
 
 import io.stillpoint.engine.admin.CallCounts;
 import io.stillpoint.engine.admin.CallCounts.Tally;
 import io.stillpoint.engine.admin.CallStatistics.Availability;
-import io.stillpoint.plugins.lifecycle.CallHistory.Sample;
+import io.stillpoint.plugins.probation.CallHistory.Sample;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -39,6 +39,11 @@ record ProbationVerdict(Kind kind, String evidence) {
   /** The samples for which a failure leaves doubt. */
   private static final int DOUBT = 15;
 
+  /**
+   * The samples that an instance may be down for while other servers read, as when it reconnects.
+   */
+  private static final int MAX_DOWN = 30;
+
   /** From best to worst. */
   enum Kind {
     WORKING,
@@ -53,6 +58,7 @@ record ProbationVerdict(Kind kind, String evidence) {
     return anyOperation(connected, operation -> errors(operation, before, connected))
         .or(() -> anyOperation(connected, operation -> unanswered(operation, before, connected)))
         .or(() -> quarantine(before, connected))
+        .or(() -> disconnected(before, history))
         .map(evidence -> new ProbationVerdict(Kind.FAILING, evidence))
         .or(
             () ->
@@ -61,10 +67,21 @@ record ProbationVerdict(Kind kind, String evidence) {
         .orElseGet(() -> working(connected.own().total()));
   }
 
+  /** Like {@link #of}, for a database in this process. No outage excuses its quarantine. */
+  static ProbationVerdict ofEmbedded(CallCounts before, CallHistory history) {
+    Rates rates =
+        Rates.of(
+            counts -> FailureRate.ofAll(counts.total()), history.own(), before, CallCounts.NONE);
+    return rates
+        .describeIf(
+            history.includes(Availability.QUARANTINED) && rates.standsOut(),
+            "violated the storage contract repeatedly")
+        .map(evidence -> new ProbationVerdict(Kind.FAILING, evidence))
+        .orElseGet(() -> of(before, history));
+  }
+
   private static ProbationVerdict working(Tally all) {
-    return new ProbationVerdict(
-        Kind.WORKING,
-        "failed " + new FailureRate(all.errors() + all.unanswered(), all.calls()) + ".");
+    return new ProbationVerdict(Kind.WORKING, "failed " + FailureRate.ofAll(all) + ".");
   }
 
   private static Optional<String> anyOperation(
@@ -78,7 +95,8 @@ record ProbationVerdict(Kind kind, String evidence) {
 
   private static Optional<String> errors(String operation, CallCounts before, CallHistory history) {
     CallHistory failing = history.fromFirst(sample -> sample.own().of(operation).errors() > 0);
-    // The latest errors wait until the other servers could have reported the same.
+    // The latest errors wait until the other servers could have reported the same, or the backend
+    // could have noticed an outage.
     Rates rates =
         Rates.of(
             counts -> FailureRate.ofErrors(counts.of(operation)),
@@ -113,13 +131,9 @@ record ProbationVerdict(Kind kind, String evidence) {
 
   private static Optional<String> unanswered(
       String operation, CallCounts before, CallHistory history) {
-    FailureRate usual = FailureRate.ofUnanswered(before.total());
-    Predicate<Sample> failsElsewhere =
-        sample -> FailureRate.ofUnanswered(sample.others().total()).isWellAbove(usual);
     Predicate<Sample> failsHere = sample -> sample.own().of(operation).unanswered() > 0;
     CallHistory failing =
-        history
-            .afterLast(failsElsewhere)
+        whileOthersAreAnswered(before, history)
             .withoutLast(REPORT_DELAY)
             .fromFirst(failsHere)
             .throughLast(failsHere);
@@ -141,6 +155,33 @@ record ProbationVerdict(Kind kind, String evidence) {
     return rates.describeIf(
         persistent && othersWouldHaveNoticed && rates.standsOut(),
         "timed out or was unavailable in " + operation);
+  }
+
+  private static Optional<String> disconnected(CallCounts before, CallHistory history) {
+    Predicate<Sample> down = sample -> sample.availability() == Availability.DOWN;
+    // Even an idle server reads, to check its database's stamp.
+    Predicate<Sample> downOnlyHere = down.and(sample -> sample.others().of("read").calls() > 0);
+    CallHistory witnessed =
+        whileOthersAreAnswered(before, history)
+            .fromFirst(down)
+            .withoutFirst(REPORT_DELAY)
+            .fromFirst(downOnlyHere)
+            .throughLast(downOnlyHere);
+    boolean hasServed = before.total().calls() > 0 || history.includes(Availability.SERVING);
+    return hasServed
+            && witnessed.count(down) > MAX_DOWN
+            && witnessed.count(downOnlyHere) >= MIN_FAILURES
+        ? Optional.of(
+            "did not serve for %d s, while other servers failed %s."
+                .formatted(witnessed.count(down), FailureRate.ofAll(witnessed.others().total())))
+        : Optional.empty();
+  }
+
+  /** Returns the samples since another server last reported what may be an outage. */
+  private static CallHistory whileOthersAreAnswered(CallCounts before, CallHistory history) {
+    FailureRate usual = FailureRate.ofUnanswered(before.total());
+    return history.afterLast(
+        sample -> FailureRate.ofUnanswered(sample.others().total()).isWellAbove(usual));
   }
 
   private static Optional<String> doubt(CallCounts before, CallHistory history) {

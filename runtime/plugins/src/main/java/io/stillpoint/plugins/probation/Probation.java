@@ -1,4 +1,4 @@
-package io.stillpoint.plugins.lifecycle;
+package io.stillpoint.plugins.probation;
 
 import io.stillpoint.engine.admin.CallCounts;
 import io.stillpoint.engine.admin.CallStatistics;
@@ -13,6 +13,7 @@ import io.stillpoint.plugins.jar.ProbationState;
 import io.stillpoint.server.audit.Actor;
 import io.stillpoint.server.audit.AuditEvent;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,10 +29,12 @@ import org.slf4j.LoggerFactory;
  * Watches each new version until it has served for the probation time, or has failed. It needs no
  * metadata store, whose own backend may be the one that fails.
  *
- * <p>{@link ChangeRunner} serializes the changes and observations. Any thread may ask for a
- * standing.
+ * <p>The caller serializes the changes and observations. Any thread may ask for a standing.
  */
-final class Probation {
+public final class Probation {
+  /** The time between the calls of {@link #observe()}. */
+  public static final Duration INTERVAL = VersionWatch.INTERVAL;
+
   private static final Logger LOG = LoggerFactory.getLogger(Probation.class);
 
   private final PluginStore store;
@@ -43,7 +46,7 @@ final class Probation {
   /** By symbolic name. */
   private final Map<String, VersionWatch> watches = new ConcurrentHashMap<>();
 
-  Probation(
+  public Probation(
       PluginStore store,
       BackendBundles bundles,
       InstanceControl engine,
@@ -57,7 +60,7 @@ final class Probation {
   }
 
   /** Returns the recent calls of each serving instance, for comparison with the next version. */
-  Map<String, CallCounts> baseline(Bundle bundle) {
+  public Map<String, CallCounts> baseline(Bundle bundle) {
     List<String> serving = serving(bundle);
     // If none serves, the new version has to bring them back before it has proved anything.
     return (serving.isEmpty() ? instances(bundle) : serving)
@@ -65,18 +68,18 @@ final class Probation {
   }
 
   /** Begins to watch an update whose state has been saved. */
-  void begin(String bundle, ProbationState update, Map<String, CallCounts> baseline) {
+  public void begin(String bundle, ProbationState update, Map<String, CallCounts> baseline) {
     watches.put(bundle, new VersionWatch(bundle, update, baseline, statistics, checks::probe));
     audit(bundle, update, AuditEvent.Result.STARTED, "");
   }
 
   /** Forgets what was observed of a version that is being replaced. */
-  void end(String bundle) {
+  public void end(String bundle) {
     watches.remove(bundle);
   }
 
   /** Returns how the installed version of a bundle stands. */
-  PluginStanding standing(String bundle) {
+  public PluginStanding standing(String bundle) {
     return bundles
         .find(bundle)
         .map(this::standing)
@@ -100,7 +103,7 @@ final class Probation {
   }
 
   /** Returns sentences for the operator if a bundle is on probation, or has failed it. */
-  Optional<String> describe(BackendBundle backend) {
+  public Optional<String> describe(BackendBundle backend) {
     PluginStanding standing = standing(backend);
     if (standing instanceof PluginStanding.OnProbation watched) {
       return Optional.of(
@@ -123,8 +126,8 @@ final class Probation {
     return Optional.empty();
   }
 
-  /** Observes every version on probation. Call it once per {@link VersionWatch#INTERVAL}. */
-  void observe() {
+  /** Observes every version on probation. */
+  public void observe() {
     for (PluginState state : store.states()) {
       if (state.probation().filter(update -> update.failure().isEmpty()).isPresent()) {
         bundles
@@ -150,7 +153,7 @@ final class Probation {
   }
 
   /** Fails a version that is on probation, if a test finds a fault. */
-  void failIf(BackendBundle backend, Supplier<Optional<String>> fault) {
+  public void failIf(BackendBundle backend, Supplier<Optional<String>> fault) {
     updateOf(backend)
         .filter(update -> update.failure().isEmpty())
         .ifPresent(
@@ -197,10 +200,7 @@ final class Probation {
 
   /** An instance may be configured without being registered, and the reverse. */
   private List<String> instances(Bundle bundle) {
-    Stream<String> configured =
-        BackendBundle.declaredBy(bundle).stream()
-            .flatMap(backend -> bundles.configured(backend).stream())
-            .map(BackendBundle.ConfiguredInstance::instance);
+    Stream<String> configured = bundles.instanceNames(bundle).stream();
     Stream<String> registered =
         engine.instances(bundle.getBundleId()).stream().map(InstanceControl.Instance::name);
     return Stream.concat(configured, registered).distinct().toList();
