@@ -186,7 +186,9 @@ final class Operator {
     if (KNOWN_TO_ONE_SERVER.matcher(warning).find()) {
       recover(server, area -> area == Area.DECLARATIONS || area == Area.KEYS);
     }
-    if (warning.contains("with a corrected jar")) {
+    if (warning.contains("with a corrected jar")
+        || (warning.contains("still declares")
+            && new PluginCommands(simulation, site).lacksPreviousVersion())) {
       new PluginCommands(simulation, site).correct();
     }
     if (warning.contains("Run key:create")) {

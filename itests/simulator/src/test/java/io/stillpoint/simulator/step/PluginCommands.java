@@ -69,6 +69,13 @@ record PluginCommands(Simulation simulation, Site site) {
     }
   }
 
+  /** Returns whether the servers have nothing to return to by themselves. */
+  boolean lacksPreviousVersion() {
+    Reply<Deployment.Declarations> known = site.call(Deployment.class, Deployment::lastKnown);
+    return known.succeeded()
+        && known.value().previous().values().stream().allMatch(Declaration::isAbsent);
+  }
+
   private PluginVersion nextVersion(Defect defect) {
     return new PluginVersion(
         site.model.pluginSchema, simulation.nextValue(), defect, site.anyServer().toString());

@@ -41,11 +41,11 @@ public record RolloutSettings(
 
   private static final Setting<Duration> SILENCE =
       SCHEMA
-          .declare("rollout.silenceMillis", millis(1_000, DAY))
+          .declare("rollout.silenceMillis", millis(15_000, DAY))
           .defaultsTo(60_000)
           .describedAs(
               "For how long a server may be out of touch with the metadata store while it applies"
-                  + " a change. A value below 15 seconds counts as 15 seconds.");
+                  + " a change.");
 
   private static final Setting<Duration> PROBATION =
       SCHEMA

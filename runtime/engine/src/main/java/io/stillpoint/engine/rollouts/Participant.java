@@ -92,9 +92,9 @@ final class Participant {
         store
             .update(
                 record -> {
-                  DeploymentRecord admitted = Admission.admit(record, basis, proposed);
+                  DeploymentRecord started = RolloutStart.add(record, basis, proposed);
                   claimed = proposed.id();
-                  return admitted;
+                  return started;
                 })
             .active()
             .orElseThrow();
@@ -127,7 +127,7 @@ final class Participant {
             stuck.reason()
                 + " The rollout goes on after the restart; see job:wait "
                 + rollout.id()
-                + ".")
+                + ". If it has halted or failed by then, repeat this command.")
         : Optional.empty();
   }
 
@@ -271,10 +271,17 @@ final class Participant {
                     rollout.state() == Rollout.State.APPLYING
                         && rollout.appliesTo(self)
                         && rollout.change().equals(plugin));
-    Declaration previous = known.previous().get(plugin.key());
     if (spreading.isPresent()) {
       change(spreading.get(), current -> Turn.of(failed).answer(current, self, failed));
-    } else if (previous != null && !previous.isAbsent() && mayWithdraw(known, plugin)) {
+    } else if (mayWithdraw(known, plugin)) {
+      withdraw(known, plugin, failed);
+    }
+  }
+
+  /** Reverts or halts a version whose rollout has completed, unless it has replaced none. */
+  private void withdraw(DeploymentRecord known, Declaration plugin, PluginStanding.Failed failed) {
+    Declaration previous = known.previous().get(plugin.key());
+    if (previous != null && !previous.isAbsent()) {
       List<String> affected = new ArrayList<>();
       servers.running(TableData.defaultDeadline()).forEach(report -> affected.add(report.id()));
       affected.add(self);

@@ -90,7 +90,7 @@ final class RolloutHandler implements JobHandler {
     List<String> remaining =
         selfAnd(others, Peer::live).filter(server -> !rollout.servers().contains(server)).toList();
     boolean silent =
-        selfAnd(others, peer -> peer.live() || peer.silence().compareTo(limits.silence()) < 0)
+        selfAnd(others, peer -> peer.silence().compareTo(limits.silence()) < 0)
             .noneMatch(rollout.currentServer()::equals);
     // The time for a restart counts from when the server has gone.
     boolean beforeRestart =

@@ -127,7 +127,7 @@ class RolloutTest {
     for (int i = 0; i < 30; i++) {
       record =
           complete(
-              admit(
+              add(
                   record,
                   begin("s" + i, new Declaration.Settings("pid" + i, Map.of()), PLAIN, "b")));
     }
@@ -138,7 +138,7 @@ class RolloutTest {
   @Test
   void supersedesUpgradeWhoseServerIsSilent() {
     DeploymentRecord record =
-        admit(DeploymentRecord.EMPTY.with(UPGRADE), begin("fix", FIXED, PLAIN, "b"));
+        add(DeploymentRecord.EMPTY.with(UPGRADE), begin("fix", FIXED, PLAIN, "b"));
     assertEquals(State.HALTED, record.rollout("upgrade").orElseThrow().state());
     assertEquals(Optional.of(OLD), record.settled(NEW.key()));
     assertEquals(List.of(), complete(record).open(NEW.key()));
@@ -148,15 +148,15 @@ class RolloutTest {
   @Test
   void correctionOnBrokenServerInheritsConsentAndPreviousVersion() {
     DeploymentRecord record =
-        admit(HALTED, Rollout.begin("fix", FIXED, NEW, PLAIN, Instant.EPOCH, List.of("a")));
+        add(HALTED, Rollout.begin("fix", FIXED, NEW, PLAIN, Instant.EPOCH, List.of("a")));
     assertTrue(record.active().orElseThrow().terms().schemaUpgrade());
     assertEquals(OLD, complete(record).rollbackTargets().get(NEW.key()));
   }
 
   @Test
   void repeatsHaltedJarOnlyOnItsServer() {
-    assertThrows(AdminException.class, () -> admit(HALTED, begin("again", NEW, PLAIN, "b")));
-    assertTrue(admit(HALTED, begin("again", NEW, PLAIN, "a")).active().isPresent());
+    assertThrows(AdminException.class, () -> add(HALTED, begin("again", NEW, PLAIN, "b")));
+    assertTrue(add(HALTED, begin("again", NEW, PLAIN, "a")).active().isPresent());
   }
 
   @Test
@@ -193,8 +193,8 @@ class RolloutTest {
     return new PluginStanding.OnProbation(Duration.ofSeconds(seconds), "No call has failed.");
   }
 
-  private static DeploymentRecord admit(DeploymentRecord record, Rollout rollout) {
-    return Admission.admit(record, record.declared(), rollout);
+  private static DeploymentRecord add(DeploymentRecord record, Rollout rollout) {
+    return RolloutStart.add(record, record.declared(), rollout);
   }
 
   private static DeploymentRecord complete(DeploymentRecord record) {

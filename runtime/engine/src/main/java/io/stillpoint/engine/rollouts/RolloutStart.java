@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /** Decides whether a rollout may begin, and what it takes over from those that it supersedes. */
-final class Admission {
-  private Admission() {}
+final class RolloutStart {
+  private RolloutStart() {}
 
   /**
    * Returns the record with a new rollout.
@@ -19,7 +19,7 @@ final class Admission {
    * @param basis the declarations against which the change was checked
    * @throws AdminException if the rollout may not begin
    */
-  static DeploymentRecord admit(
+  static DeploymentRecord add(
       DeploymentRecord record, Map<String, Declaration> basis, Rollout proposed) {
     Declaration change = proposed.change();
     boolean blocked =
