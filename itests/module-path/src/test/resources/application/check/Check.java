@@ -7,6 +7,8 @@ import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BackendVersions;
+import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.CatalogContents;
@@ -17,6 +19,7 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.deployment.HomeLocator;
 import io.stillpoint.engine.deployment.HomeName;
 import io.stillpoint.engine.deployment.InstanceContents;
+import io.stillpoint.engine.deployment.InstanceProbes;
 import io.stillpoint.engine.deployment.InstanceVerifier;
 import io.stillpoint.engine.deployment.KnownDatabases;
 import io.stillpoint.engine.deployment.KnownTimelines;
@@ -25,6 +28,7 @@ import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.Timelines;
+import io.stillpoint.engine.deployment.VersionGate;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
@@ -94,9 +98,11 @@ public final class Check {
     InstanceContents contents = new CatalogContents(metadata, registry);
     Timelines timelines = new Timelines(backends, metadata, servers, contents, noFolder, state);
     KnownTimelines knownTimelines = new KnownTimelines(backends, timelines);
+    InstanceProbes probes = new InstanceProbes(backends, new SnapshotDirectory(backends), metadata);
+    VersionGate gate = new VersionGate(backends, BackendVersions.NONE, probes, state);
     InstanceVerifier verifier =
         new InstanceVerifier(
-            backends, metadata, databases, homeLocator, timelines, contents, state);
+            backends, metadata, databases, homeLocator, timelines, contents, state, gate);
     DefinitionCache definitions = new DefinitionCache();
     PlacementRules placementRules = new PlacementRules(backends, metadata, servers, timelines);
     Inventory inventory = new Inventory(backends, metadata, registry, definitions);

@@ -3,6 +3,9 @@ package io.stillpoint.bench;
 import io.stillpoint.bench.load.BenchTable;
 import io.stillpoint.bench.load.Wrk;
 import io.stillpoint.bench.measure.Goal;
+import io.stillpoint.bench.server.CassandraServer;
+import io.stillpoint.bench.server.MongoServer;
+import io.stillpoint.bench.server.PostgresServer;
 import io.stillpoint.bench.server.Scratch;
 import io.stillpoint.bench.server.ServerKind;
 import io.stillpoint.bench.server.ServerProcess;
@@ -14,19 +17,56 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
-/** Measures the maximum request latency while the SQLite bundle is replaced under load. */
+/**
+ * Measures the maximum request latency while a backend's bundle is replaced under load. That
+ * includes the whole pause, with the compatibility check.
+ */
 final class BundleUpdateBenchmark {
   private static final int UPDATES = 10;
   private static final int PARTITIONS = 200;
   private static final Duration WARM_UP = Duration.ofSeconds(20);
-  private static final Duration RUN = Duration.ofSeconds(8);
+  private static final Duration RUN = Duration.ofSeconds(15);
+  private static final int MAX_PAUSE_MILLIS = 2000;
 
   private BundleUpdateBenchmark() {}
 
   static void run(Report report) throws Exception {
-    report.heading("update: %d updates of the SQLite bundle under puts and gets", UPDATES);
-    try (Scratch folder = Scratch.create("update");
-        ServerProcess server = ServerProcess.startOn(folder, "")) {
+    try (Scratch folder = Scratch.create("update")) {
+      measure(report, folder, "sqlite", "SQLite", 1000);
+    }
+  }
+
+  static void runOnPostgres(Report report) throws Exception {
+    try (PostgresServer postgres = new PostgresServer();
+        Scratch folder = Scratch.create("update")) {
+      postgres.addDelay(Duration.ofMillis(5));
+      postgres.configureAsHome(folder);
+      measure(report, folder, "postgres", "a PostgreSQL home 5 ms away", MAX_PAUSE_MILLIS);
+    }
+  }
+
+  static void runOnMongo(Report report) throws Exception {
+    try (MongoServer mongo = new MongoServer();
+        Scratch folder = Scratch.create("update")) {
+      mongo.configureAsDefault(folder);
+      measure(report, folder, "mongodb", "MongoDB", MAX_PAUSE_MILLIS);
+    }
+  }
+
+  static void runOnCassandra(Report report) throws Exception {
+    try (CassandraServer cassandra = new CassandraServer();
+        Scratch folder = Scratch.create("update")) {
+      cassandra.configureAsDefault(folder);
+      measure(report, folder, "cassandra", "Cassandra", MAX_PAUSE_MILLIS);
+    }
+  }
+
+  private static void measure(
+      Report report, Scratch folder, String backend, String title, int goalMillis)
+      throws Exception {
+    report.heading("update: %d bundle updates under puts and gets, on %s", UPDATES, title);
+    try (ServerProcess server = ServerProcess.startOn(folder, "")) {
+      server.shell().awaitInstances();
       BenchTable.createTable(server.client());
       BenchTable.load(server.client(), PARTITIONS);
       Wrk wrk = new Wrk(server.client().endpoint(), "mixed", PARTITIONS);
@@ -34,7 +74,7 @@ final class BundleUpdateBenchmark {
       double maxMillis = 0;
       for (int i = 1; i <= UPDATES; i++) {
         Path jar =
-            ServerKind.copyModifiedBundle("", "sqlite", folder.resolve("sqlite-" + i + ".jar"));
+            ServerKind.copyModifiedBundle("", backend, folder.resolve(backend + "-" + i + ".jar"));
         FutureTask<Wrk.Result> load = new FutureTask<>(() -> wrk.run(RUN));
         Threads.start("wrk", load);
         // wrk does not signal its first request, so give it time to start.
@@ -48,7 +88,8 @@ final class BundleUpdateBenchmark {
         maxMillis = Math.max(maxMillis, result.maxMillis());
         report.line("update %d: slowest request %.0f ms; %s", i, result.maxMillis(), result);
       }
-      report.evaluate(Goal.atMost("Slowest request during updates", "ms", 1000), maxMillis);
+      report.evaluate(
+          Goal.atMost("Slowest request during updates on " + title, "ms", goalMillis), maxMillis);
     }
   }
 }

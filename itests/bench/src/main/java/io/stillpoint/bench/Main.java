@@ -104,6 +104,9 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("migration", MigrationBenchmark::run);
     benchmarks.put("swap", SwapBenchmark::run);
     benchmarks.put("update", BundleUpdateBenchmark::run);
+    benchmarks.put("update-postgres", BundleUpdateBenchmark::runOnPostgres);
+    benchmarks.put("update-mongodb", BundleUpdateBenchmark::runOnMongo);
+    benchmarks.put("update-cassandra", BundleUpdateBenchmark::runOnCassandra);
   }
 
   public static void main(String[] args) {

@@ -81,6 +81,7 @@ class BaselineIT {
       String moved = server.shell("recover --yes --choose deployment/clone=move");
       assertTrue(moved.contains("Applied (move)"), moved);
       server.command("backend:install " + file.resolveSibling("example-backend.jar"));
+      server.command("instance:test old");
       Waits.until("TTL has deleted song 4", () -> songs(client, "Music").size() == 3);
       Waits.until(
           "the stream has the deletion",

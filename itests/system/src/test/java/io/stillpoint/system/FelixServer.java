@@ -1,5 +1,6 @@
 package io.stillpoint.system;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.ops4j.pax.exam.CoreOptions.bundle;
 import static org.ops4j.pax.exam.CoreOptions.cleanCaches;
 import static org.ops4j.pax.exam.CoreOptions.composite;
@@ -196,6 +197,12 @@ public final class FelixServer implements AutoCloseable {
   /** Waits until the engine admits requests to the instance. */
   public void awaitServing(String instance) {
     awaitEndpoint(context, instance);
+  }
+
+  /** Requires that an instance passes the whole compatibility check. */
+  public void assertCompatible(String instance) {
+    ServiceHandle checks = ServiceHandle.of(context, "io.stillpoint.engine.admin.InstanceChecks");
+    assertEquals("Passed[]", checks.call("check", instance).toString(), instance);
   }
 
   public URI endpoint() {

@@ -35,6 +35,9 @@ class PostgresRestartIT {
   /** One for items and one for auxiliary spaces. */
   private static final int RELATIONS_PER_TABLE = 2;
 
+  /** The stamps, and the probe table with its index. */
+  private static final int HIDDEN_RELATIONS = 2 * RELATIONS_PER_TABLE + 1;
+
   private final String database = TestServer.createDatabase();
   private final Map<String, AttributeValue> item = with(key("a"), "n", n(1));
 
@@ -61,8 +64,7 @@ class PostgresRestartIT {
         DynamoDbClient client = SharedServer.client(server.endpoint())) {
       TestTable table = TestTable.withHashKey(client, "Kept");
       table.put(item);
-      assertEquals(
-          2 * RELATIONS_PER_TABLE, countRelations(), "the table and the instance's stamps");
+      assertEquals(HIDDEN_RELATIONS + RELATIONS_PER_TABLE, countRelations());
     }
     try (FelixServer server = PostgresServers.start(data, database);
         DynamoDbClient client = SharedServer.client(server.endpoint())) {
@@ -75,7 +77,7 @@ class PostgresRestartIT {
               DescribeTableRequest.builder().tableName("Kept").build(), Waits.fastPolling());
       assertThrows(
           ResourceNotFoundException.class, () -> client.describeTable(d -> d.tableName("Kept")));
-      assertEquals(RELATIONS_PER_TABLE, countRelations(), "only the stamps are left");
+      assertEquals(HIDDEN_RELATIONS, countRelations(), "only the hidden tables are left");
     }
   }
 

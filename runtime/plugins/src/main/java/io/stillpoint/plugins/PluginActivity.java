@@ -27,11 +27,11 @@ public record PluginActivity(
   public enum Step {
     VERIFY,
     STAGE,
+    PROBE,
     DRAIN,
     STOP,
     START,
     WAIT,
-    PROBE,
     ROLL_BACK,
     RESUME,
     COMMIT

@@ -67,7 +67,7 @@ public interface SharedConfiguration {
   Optional<String> adoptHome(String name);
 
   /**
-   * Tests settings from this server, and saves nothing. Without any, it probes the running
+   * Tests settings from this server, and saves nothing. Without any, it checks the running
    * instance.
    *
    * @param backend empty for an existing instance

@@ -63,6 +63,12 @@ public abstract class CrossBackendTests {
     onAllBackends(data, (server, sdk) -> restoreAroundRing(data, server, sdk));
   }
 
+  @Test
+  @Tag("RT-3")
+  protected void everyBackendPassesTheCompatibilityCheck(@TempDir Path data) throws Exception {
+    onAllBackends(data, (server, sdk) -> INSTANCES.forEach(server::assertCompatible));
+  }
+
   private static void restoreAroundRing(Path data, FelixServer server, DynamoDbClient sdk)
       throws Exception {
     BackupClient client = new BackupClient(sdk);

@@ -29,7 +29,6 @@ public final class DefectiveComponent {
   // These throw IllegalStateException from the method of that name.
   public static final String FAILS_COMMITS = "commit";
   public static final String FAILS_SNAPSHOTS = "openTableSnapshot";
-  public static final String FAILS_SCANS = "range";
 
   // These ignore interrupts, and last until BundleJar.endHangs.
   public static final String HANGS_STARTING = "hangsStarting";

@@ -232,4 +232,25 @@ class UpdateIT {
     Dump dump = SdkTable.dump(sdk, table);
     new HistoryChecker().check(history.entries(), List.of(dump)).assertAccepted();
   }
+
+  @Test
+  void rejectsEachMutantAndThenAcceptsGoodVersion() throws Exception {
+    for (String defect :
+        List.of(
+            DefectiveComponent.WRONG_ORDER,
+            DefectiveComponent.WRONG_BOUNDS,
+            DefectiveComponent.IGNORES_CONDITIONS,
+            DefectiveComponent.NOT_ATOMIC,
+            DefectiveComponent.IGNORES_DELETES,
+            DefectiveComponent.RECODES_SORT_KEYS)) {
+      Path jar = BundleJar.shipped("sqlite", jars.resolve(defect + ".jar"), "0.1.1", 0, defect);
+      String rejection = rejectionOf(jar);
+      assertTrue(
+          rejection.contains("'local' failed its compatibility check")
+              && rejection.contains("is serving again"),
+          defect + ": " + rejection);
+    }
+    assertEquals("", update(BundleJar.withVersion(jars.resolve("good.jar"), "0.1.1")).call("note"));
+    assertEquals(List.of(table.name()), sdk.listTables().tableNames());
+  }
 }

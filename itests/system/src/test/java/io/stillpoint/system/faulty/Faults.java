@@ -1,11 +1,13 @@
 package io.stillpoint.system.faulty;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.NewTable;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -39,6 +41,12 @@ final class Faults {
   }
 
   private Object call(Object target, Method method, Object[] arguments) throws Throwable {
+    if (arguments != null
+        && arguments[0] instanceof NewTable table
+        && table.name().startsWith("probe-")) {
+      // The next version would be rejected for having lost the probe table.
+      throw new TransientException("This backend only claims to be durable.");
+    }
     String operation = method.getName().replace("readEach", "read");
     switch (fault + ": " + operation) {
       case "hang: read", "hang: commit" -> released.await();

@@ -198,7 +198,7 @@ class ConsoleIT {
       browser.screenshots("plugin-review");
       browser.click("Update now");
       browser.awaitText(
-          "sqlite 0.1.7 .*Signed by CN=Example Vendor.*Completed Verify Stage Drain requests Stop Start Wait for instances Probe Resume requests Save .*Clients saw a pause of");
+          "sqlite 0.1.7 .*Signed by CN=Example Vendor.*Completed Verify Stage Probe Drain requests Stop Start Wait for instances Resume requests Save .*Clients saw a pause of");
       load.awaitAcknowledged();
 
       // The class exists, so the jar passes verification, but it is not an activator.

@@ -33,6 +33,10 @@ record DatabaseFile(
     int intents,
     Set<String> building) {
 
+  /** The document of a hidden table need not be JSON. */
+  private static final String FROM_INDEXES =
+      " FROM tables, json_each(iif(account = 'stillpoint', '{}', CAST(document AS TEXT)), '$.indexes.L') x";
+
   /** Reads the database of a data folder. The server may be running, stopped or killed. */
   static DatabaseFile of(Path data) throws SQLException {
     SQLiteDataSource source = new SQLiteDataSource();
@@ -53,8 +57,9 @@ record DatabaseFile(
           queryStrings(
               connection,
               "SELECT 'i' || number FROM tables UNION SELECT 'o' || number FROM tables UNION"
+                  + " SELECT 'x' || number || '_16' FROM tables WHERE name IN ('probe-1', 'probe-scratch') UNION"
                   + " SELECT 'x' || number || '_' || json_extract(x.value, '$.M.space.N')"
-                  + " FROM tables, json_each(CAST(document AS TEXT), '$.indexes.L') x"
+                  + FROM_INDEXES
                   + " WHERE state = 'LIVE'"
                   + " AND json_extract(x.value, '$.M.status.S') <> 'DELETING'"),
           queryStrings(connection, "SELECT relation FROM reclaim"),
@@ -62,7 +67,7 @@ record DatabaseFile(
           queryStrings(
               connection,
               "SELECT name || '/' || json_extract(x.value, '$.M.name.S')"
-                  + " FROM tables, json_each(CAST(document AS TEXT), '$.indexes.L') x"
+                  + FROM_INDEXES
                   + " WHERE json_extract(x.value, '$.M.status.S') = 'CREATING'"));
     }
   }

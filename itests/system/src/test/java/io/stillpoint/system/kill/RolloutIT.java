@@ -136,7 +136,9 @@ class RolloutIT {
     Set<String> before = deployment.versions();
     succeeds(
         deployment.local(
-            0, "backend:update " + deployment.release("1.3.0", 1, DefectiveComponent.FAILS_SCANS)));
+            0,
+            "backend:update "
+                + deployment.release("1.3.0", 1, DefectiveComponent.FAILS_USER_SCANS)));
     try (DynamoDbClient sdk = Workloads.connect(deployment.servers.get(1))) {
       await(
           "a scan succeeds",

@@ -1,16 +1,43 @@
 package io.stillpoint.engine.admin;
 
-import java.util.Optional;
+import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.api.storage.StorageEngine;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Tells whether a backend really works. Problems are sentences for the operator. Thread-safe. */
+/**
+ * Runs the compatibility check: a backend must read the probe table that an earlier version wrote,
+ * and pass a short test of each storage operation. The engine checks a new version by itself,
+ * before it admits the instances. Methods block for at most a minute. Thread-safe.
+ */
 @ProviderType
 public interface InstanceChecks {
+  /** Runs the whole check on a serving instance, and writes the probe table if there is none. */
+  CheckResult check(String instance);
+
   /**
-   * Writes an entry to a hidden table, reads it, and finds it in a snapshot if the instance has
-   * them. Works while requests are suspended. Blocks for some seconds at most.
+   * Like {@link #check}, for the services of a trial. {@link ChangeGuard#verify} must have accepted
+   * their database.
    *
-   * @return what has failed, or empty
+   * @param snapshots null if the backend has none
+   * @param properties those of the storage service
    */
-  Optional<String> probe(String instance);
+  CheckResult checkTrial(
+      StorageEngine storage, @Nullable SnapshotEngine snapshots, Map<String, ?> properties);
+
+  /**
+   * Checks the version that is about to be replaced. That creates the check's tables before the
+   * pause, and shows whether the database can be blamed if the next version cannot write.
+   */
+  void prepareForUpdate(String instance);
+
+  /**
+   * Returns the result with which an instance's new version was admitted. It can still turn into a
+   * failure, because admission waits only briefly for the test of table changes. Does not block.
+   */
+  CheckResult resultOfUpdate(String instance);
+
+  /** Repeats the reads and writes, which is cheap enough for every few seconds. */
+  CheckResult recheck(String instance);
 }

@@ -18,6 +18,12 @@ public final class InstanceAdmission {
 
   private final BackendServices services;
 
+  /** The rejections for which {@code recover} has a remedy. */
+  public enum Obstacle {
+    WRONG_HOME,
+    INCOMPATIBLE_VERSION
+  }
+
   InstanceAdmission(BackendServices services) {
     this.services = services;
   }
@@ -82,8 +88,8 @@ public final class InstanceAdmission {
   }
 
   /** Like {@link #reject}, if {@code recover} has a remedy. A starting server then waits for it. */
-  public void rejectUntilRecovered(Lease<StorageEngine> lease, String reason) {
-    lease.registration().rejectUntilRecovered(reason);
+  public void rejectUntilRecovered(Lease<StorageEngine> lease, Obstacle obstacle, String reason) {
+    lease.registration().rejectUntilRecovered(obstacle, reason);
     reject(lease, reason);
   }
 
@@ -92,7 +98,13 @@ public final class InstanceAdmission {
    */
   public boolean awaitsRecovery(String instance) {
     Registration<StorageEngine> registration = services.storage(instance);
-    return registration != null && registration.isRecoverable();
+    return registration != null && registration.obstacle() != null;
+  }
+
+  /** Like {@link #awaitsRecovery(String)}, for one kind of rejection. */
+  public boolean awaitsRecovery(String instance, Obstacle obstacle) {
+    Registration<StorageEngine> registration = services.storage(instance);
+    return registration != null && registration.obstacle() == obstacle;
   }
 
   /** Rejects the leased service. The reason is logged and returned to callers. */

@@ -27,6 +27,11 @@ public final class Lease<S> implements AutoCloseable {
     return registration.guarded();
   }
 
+  /** Returns the object that the backend registered. Nothing limits, checks or counts its calls. */
+  public S unguarded() {
+    return registration.service();
+  }
+
   /** Calls the service, and attributes a failure to its instance; see {@link InstanceFailure}. */
   public <T> T call(Function<S, T> call) {
     try {

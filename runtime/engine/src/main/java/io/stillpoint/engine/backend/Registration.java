@@ -1,6 +1,7 @@
 package io.stillpoint.engine.backend;
 
 import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.engine.backend.InstanceAdmission.Obstacle;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,7 @@ final class Registration<S> {
   private volatile InstanceProperties properties;
   private volatile Verdict verdict;
   private volatile @Nullable String rejection;
-  private volatile boolean recoverable;
+  private volatile @Nullable Obstacle obstacle;
   private volatile @Nullable String quarantineReason;
   private volatile @Nullable String problem;
 
@@ -101,7 +102,7 @@ final class Registration<S> {
   synchronized void update(InstanceProperties newProperties, @Nullable String newRejection) {
     properties = newProperties;
     rejection = newRejection;
-    recoverable = false;
+    obstacle = null;
     updateProblem();
   }
 
@@ -121,13 +122,13 @@ final class Registration<S> {
     update(properties, lastingRejection);
   }
 
-  synchronized void rejectUntilRecovered(String reason) {
-    recoverable = true;
+  synchronized void rejectUntilRecovered(Obstacle found, String reason) {
+    obstacle = found;
     reject(reason);
   }
 
-  boolean isRecoverable() {
-    return recoverable;
+  @Nullable Obstacle obstacle() {
+    return obstacle;
   }
 
   synchronized void reject(String reason) {

@@ -104,6 +104,13 @@ public final class SnapshotDirectory {
     }
   }
 
+  /**
+   * Like {@link Lease#unguarded}, for an instance that need not serve. Null if it has no snapshots.
+   */
+  public @Nullable SnapshotEngine unguarded(InstanceProperties instance) {
+    return snapshots.get(instance);
+  }
+
   /** Returns the limits of an instance, or null while it is unavailable. */
   private @Nullable Limits limits(String instance) {
     try (Lease<StorageEngine> lease = backends.lease(instance)) {

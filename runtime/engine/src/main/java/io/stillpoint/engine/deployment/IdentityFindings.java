@@ -6,6 +6,7 @@ import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceAdmission.Obstacle;
 import io.stillpoint.engine.backend.InstanceProperties;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.protocol.error.Throwables;
@@ -129,12 +130,12 @@ public final class IdentityFindings implements FindingSource {
     return backends
         .admission()
         .rejection(name)
-        .filter(reason -> backends.admission().awaitsRecovery(name))
+        .filter(reason -> backends.admission().awaitsRecovery(name, Obstacle.WRONG_HOME))
         .map(reason -> new Finding("home/" + name, reason, List.of(abandon)));
   }
 
   private void abandonFor(String instance) {
-    if (!home.is(instance) || !backends.admission().awaitsRecovery(instance)) {
+    if (!home.is(instance) || !backends.admission().awaitsRecovery(instance, Obstacle.WRONG_HOME)) {
       throw changed();
     }
     databases.abandonHome();

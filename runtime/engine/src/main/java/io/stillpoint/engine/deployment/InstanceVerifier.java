@@ -7,6 +7,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceAdmission.Obstacle;
 import io.stillpoint.engine.backend.InstanceProperties;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.Verdict;
@@ -29,6 +30,7 @@ import org.osgi.service.component.annotations.Reference;
  *       bound} to.
  *   <li>Every other instance belongs to the deployment of that store.
  *   <li>Every instance is on its registered {@linkplain Timelines timeline}.
+ *   <li>A new version of its backend has passed the {@linkplain VersionGate compatibility check}.
  * </ul>
  *
  * <p>Methods that take a deadline block, and fail as {@link Metadata} does. Thread-safe.
@@ -42,6 +44,7 @@ public final class InstanceVerifier {
   private final Timelines timelines;
   private final InstanceContents contents;
   private final LocalState state;
+  private final VersionGate gate;
 
   @Activate
   public InstanceVerifier(
@@ -51,7 +54,9 @@ public final class InstanceVerifier {
       @Reference HomeLocator homeLocator,
       @Reference Timelines timelines,
       @Reference InstanceContents contents,
-      @Reference LocalState state) {
+      @Reference LocalState state,
+      @Reference VersionGate gate) {
+    this.gate = gate;
     this.metadata = metadata;
     this.databases = databases;
     this.homeLocator = homeLocator;
@@ -82,16 +87,23 @@ public final class InstanceVerifier {
     Optional<String> outdated = FormatCheck.refusal(name, lease.service(), deadline);
     if (outdated.isPresent()) {
       backends.admission().reject(lease, outdated.get());
+      return;
+    }
+    VersionGate.Attempt version = gate.begin(lease);
+    Optional<Verdict> unreadable = version.readEarlierData();
+    if (unreadable.isPresent()) {
+      backends.admission().decide(lease, unreadable.get());
     } else if (locateStore(lease, deadline)) {
       if (metadata.isHome(name)) {
-        admitHome(lease, deadline);
+        admitHome(lease, version, deadline);
       } else {
-        admitOther(lease, deadline);
+        admitOther(lease, version, deadline);
       }
     }
   }
 
-  private void admitHome(Lease<StorageEngine> lease, Deadline deadline) {
+  private void admitHome(
+      Lease<StorageEngine> lease, VersionGate.Attempt version, Deadline deadline) {
     String name = lease.properties().name();
     try (Lease<CoordinationStore> store = backends.leaseCoordination(name)) {
       Optional<String> problem =
@@ -100,7 +112,7 @@ public final class InstanceVerifier {
         // The store was located elsewhere meanwhile, which causes another attempt.
         return;
       } else if (problem.isPresent()) {
-        backends.admission().rejectUntilRecovered(lease, problem.get());
+        backends.admission().rejectUntilRecovered(lease, Obstacle.WRONG_HOME, problem.get());
         return;
       }
       StoreIdentity identity =
@@ -111,7 +123,7 @@ public final class InstanceVerifier {
       if (databases.lastStore().filter(last -> !identity.continues(last)).isPresent()) {
         Witness.forgetAll(state);
       }
-      Verdict verdict = verifyTimeline(lease, deadline);
+      Verdict verdict = verifyVersionAndTimeline(lease, version, deadline);
       if (verdict.equals(Verdict.ADMITTED)) {
         boolean hasTables = contents.hasTables(store.service(), deadline);
         databases.setHome(name, identity);
@@ -123,25 +135,28 @@ public final class InstanceVerifier {
     }
   }
 
-  private void admitOther(Lease<StorageEngine> lease, Deadline deadline) {
+  private void admitOther(
+      Lease<StorageEngine> lease, VersionGate.Attempt version, Deadline deadline) {
     String name = lease.properties().name();
     Optional<String> problem = membershipProblem(name, lease.service(), deadline);
     if (problem.isPresent()) {
       backends.admission().reject(lease, problem.get());
       return;
     }
-    Verdict verdict = verifyTimeline(lease, deadline);
+    Verdict verdict = verifyVersionAndTimeline(lease, version, deadline);
     // If the store was located here meanwhile, the next attempt admits the instance as the home.
     if (!metadata.isHome(name)) {
       backends.admission().decide(lease, verdict);
     }
   }
 
-  private Verdict verifyTimeline(Lease<StorageEngine> lease, Deadline deadline) {
-    Verdict verdict = timelines.verify(lease, deadline);
+  private Verdict verifyVersionAndTimeline(
+      Lease<StorageEngine> lease, VersionGate.Attempt version, Deadline deadline) {
+    Verdict verdict = version.testOperations().orElseGet(() -> timelines.verify(lease, deadline));
     if (verdict.equals(Verdict.ADMITTED)) {
       InstanceProperties instance = lease.properties();
       databases.setLocation(instance.name(), instance.durable() ? instance.location() : null);
+      return version.finish().orElse(verdict);
     }
     return verdict;
   }

@@ -90,6 +90,11 @@ public record MetadataCollection(Kind kind, String name, Behavior behavior, Stri
       derived(Kind.ROWS, "server", "Each server keeps rewriting its report.");
   public static final MetadataCollection DEMAND =
       derived(Kind.ROWS, "demand", "Each server keeps rewriting its demand.");
+  public static final MetadataCollection PROBES =
+      derived(
+          Kind.ROWS,
+          "probe",
+          "Each compatibility check reads only the row that it has just written.");
   public static final MetadataCollection JARS =
       derived(
           Kind.ROWS,

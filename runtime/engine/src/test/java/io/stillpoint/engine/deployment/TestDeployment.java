@@ -1,6 +1,8 @@
 package io.stillpoint.engine.deployment;
 
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BackendVersions;
+import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.CatalogContents;
 import io.stillpoint.engine.catalog.DefinitionCache;
@@ -28,6 +30,9 @@ public final class TestDeployment {
   public final DefinitionCache definitions;
   public final PlacementRules placementRules;
   public final Inventory inventory;
+  final InstanceProbes probes;
+  final VersionGate gate;
+  volatile BackendVersions versions = BackendVersions.NONE;
 
   private TestDeployment(BackendDirectory backends, HomeName homeName, Path path) {
     ServerFolder folder = path == null ? ServerFolder.none() : ServerFolder.at(path);
@@ -42,9 +47,11 @@ public final class TestDeployment {
     timelines = new Timelines(backends, metadata, servers, contents, folder, state);
     cloneGuard = new CloneGuard(backends, metadata, homeLocator, timelines);
     knownTimelines = new KnownTimelines(backends, timelines);
+    probes = new InstanceProbes(backends, new SnapshotDirectory(backends), metadata);
+    gate = new VersionGate(backends, instance -> versions.fingerprint(instance), probes, state);
     verifier =
         new InstanceVerifier(
-            backends, metadata, databases, homeLocator, timelines, contents, state);
+            backends, metadata, databases, homeLocator, timelines, contents, state, gate);
     identityFindings = new IdentityFindings(backends, homeName, state, databases, homeLocator);
     definitions = new DefinitionCache();
     placementRules = new PlacementRules(backends, metadata, servers, timelines);

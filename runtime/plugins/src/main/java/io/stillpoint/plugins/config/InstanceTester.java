@@ -2,6 +2,7 @@ package io.stillpoint.plugins.config;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.ChangeGuard;
+import io.stillpoint.engine.admin.InstanceChecks;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.plugins.config.InstanceTrial.Depth;
 import io.stillpoint.plugins.config.InstanceTrial.Result;
@@ -27,13 +28,16 @@ public final class InstanceTester {
   private final Configurations configurations;
   private final InstanceControl engine;
   private final ChangeGuard guard;
+  private final InstanceChecks checks;
 
   @Activate
   public InstanceTester(
       BundleContext context,
       @Reference ConfigurationAdmin admin,
       @Reference InstanceControl engine,
-      @Reference ChangeGuard guard) {
+      @Reference ChangeGuard guard,
+      @Reference InstanceChecks checks) {
+    this.checks = checks;
     configurations = new Configurations(context, admin);
     this.engine = engine;
     this.guard = guard;
@@ -55,7 +59,9 @@ public final class InstanceTester {
       Result result =
           POLL.callUntil(
               Deadline.after(TIMEOUT), trial::check, each -> !(each instanceof Result.Silent));
-      return problemOf(name, result);
+      return result instanceof Result.Passed && depth == Depth.CONNECT
+          ? trial.checkCompatibility(checks).problem(name)
+          : problemOf(name, result);
     } catch (IOException e) {
       return Optional.of(Failures.message(e));
     }

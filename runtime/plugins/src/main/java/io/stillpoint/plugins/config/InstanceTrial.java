@@ -1,13 +1,17 @@
 package io.stillpoint.plugins.config;
 
 import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ChangeGuard;
+import io.stillpoint.engine.admin.CheckResult;
+import io.stillpoint.engine.admin.InstanceChecks;
 import java.io.IOException;
 import java.util.Optional;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.cm.Configuration;
 
@@ -100,6 +104,25 @@ final class InstanceTrial implements AutoCloseable {
     } finally {
       context.ungetService(storage.reference());
       store.ifPresent(context::ungetService);
+    }
+  }
+
+  /** Runs the compatibility check on a trial that has connected and passed. Blocks. */
+  CheckResult checkCompatibility(InstanceChecks checks) {
+    BundleContext context = configurations.context();
+    ServiceReference<StorageEngine> storage = find(StorageEngine.class).orElse(null);
+    if (storage == null) {
+      return new CheckResult.Incomplete("the backend has stopped.");
+    }
+    Optional<ServiceReference<SnapshotEngine>> snapshots = find(SnapshotEngine.class);
+    try {
+      return checks.checkTrial(
+          context.getService(storage),
+          snapshots.map(context::getService).orElse(null),
+          FrameworkUtil.asMap(storage.getProperties()));
+    } finally {
+      context.ungetService(storage);
+      snapshots.ifPresent(context::ungetService);
     }
   }
 

@@ -187,6 +187,7 @@ final class BundleInstaller {
     List<String> notServing = lifecycle.awaitServing(bundle, instances);
     return change
         .withInstances(lifecycle.serving(bundle), notServing)
+        .withNote(lifecycle.describeUnchecked(bundle))
         .withNote(
             instances.isEmpty()
                 ? "It has no instance yet. To add one, run instance:add, or create etc/"

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
@@ -134,13 +135,14 @@ final class BundleLifecycle {
   }
 
   /**
-   * Replaces a bundle, and rolls back if the new version does not serve or fails its probe.
+   * Replaces a bundle, and rolls back if the new version does not serve. The engine lets it serve
+   * only after the compatibility check.
    *
    * @param oldJar null if there is no way back
    */
   Result replace(Bundle bundle, Path newJar, @Nullable Path oldJar) throws InterruptedException {
-    // A database that is read-only or full is not the new version's fault.
-    List<String> working = serving(bundle).stream().filter(this::passesProbeBeforeUpdate).toList();
+    journal.step(Step.PROBE);
+    serving(bundle).forEach(checks::prepareForUpdate);
     try (SuspendedBundle suspended = new SuspendedBundle(bundle)) {
       Optional<String> refusal = drainAndStop(bundle, suspended);
       if (refusal.isPresent()) {
@@ -148,10 +150,6 @@ final class BundleLifecycle {
       }
       Optional<String> problem =
           restart(bundle, suspended, newJar, "The new bundle", FAILURE_GRACE);
-      if (problem.isEmpty()) {
-        journal.step(Step.PROBE);
-        problem = working.stream().flatMap(instance -> checks.probe(instance).stream()).findFirst();
-      }
       Outcome outcome;
       if (problem.isEmpty()) {
         outcome = new Outcome.Succeeded();
@@ -189,11 +187,11 @@ final class BundleLifecycle {
     return new Outcome.RolledBack(problem);
   }
 
-  private boolean passesProbeBeforeUpdate(String instance) {
-    Optional<String> problem = checks.probe(instance);
-    problem.ifPresent(
-        text -> LOG.warn("The new version will not be probed, because with the old one {}", text));
-    return problem.isEmpty();
+  /** Says what the compatibility check has left unproven. Returns an empty string if nothing. */
+  String describeUnchecked(Bundle bundle) {
+    return serving(bundle).stream()
+        .flatMap(name -> checks.resultOfUpdate(name).problem(name).stream())
+        .collect(Collectors.joining(" "));
   }
 
   /** Starts a bundle, without waiting for its instances. */

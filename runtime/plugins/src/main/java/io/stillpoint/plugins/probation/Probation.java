@@ -69,7 +69,7 @@ public final class Probation {
 
   /** Begins to watch an update whose state has been saved. */
   public void begin(String bundle, ProbationState update, Map<String, CallCounts> baseline) {
-    watches.put(bundle, new VersionWatch(bundle, update, baseline, statistics, checks::probe));
+    watches.put(bundle, new VersionWatch(bundle, update, baseline, statistics, checks));
     audit(bundle, update, AuditEvent.Result.STARTED, "");
   }
 

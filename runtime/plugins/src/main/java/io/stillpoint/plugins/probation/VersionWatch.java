@@ -2,6 +2,8 @@ package io.stillpoint.plugins.probation;
 
 import io.stillpoint.engine.admin.CallCounts;
 import io.stillpoint.engine.admin.CallStatistics;
+import io.stillpoint.engine.admin.CheckResult;
+import io.stillpoint.engine.admin.InstanceChecks;
 import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.plugins.jar.ProbationState;
 import java.time.Duration;
@@ -9,7 +11,6 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 
 /**
  * Watches the instances of one new version, and adds up the time in which all of them have worked.
@@ -24,17 +25,17 @@ final class VersionWatch {
   static final PluginStanding NO_INSTANCE =
       new PluginStanding.NotRun("No instance of the bundle serves on this server.");
 
-  /** The observations that a failed check is taken to hold for. */
+  /** The observations that an incomplete check is taken to hold for. */
   private static final int CHECK_PAUSE = 10;
 
   private final String bundle;
   private final ProbationState update;
   private final CallStatistics statistics;
-  private final Function<String, Optional<String>> check;
+  private final InstanceChecks checks;
   private final Map<String, InstanceWatch> instances = new TreeMap<>();
 
   private Duration served = Duration.ZERO;
-  private Optional<String> checkFailure = Optional.empty();
+  private final Map<String, CheckResult> rechecks = new TreeMap<>();
   private int observationsUntilCheck;
   private volatile PluginStanding standing;
 
@@ -42,18 +43,17 @@ final class VersionWatch {
    * Begins to watch.
    *
    * @param before the old version's recent calls, for each instance that is expected to serve
-   * @param check returns why an instance fails the compatibility check
    */
   VersionWatch(
       String bundle,
       ProbationState update,
       Map<String, CallCounts> before,
       CallStatistics statistics,
-      Function<String, Optional<String>> check) {
+      InstanceChecks checks) {
     this.bundle = bundle;
     this.update = update;
     this.statistics = statistics;
-    this.check = check;
+    this.checks = checks;
     before.forEach(
         (name, calls) -> instances.put(name, new InstanceWatch(statistics, name, calls)));
     standing = instances.isEmpty() ? NO_INSTANCE : UNOBSERVED;
@@ -68,6 +68,7 @@ final class VersionWatch {
    */
   PluginStanding observe(Collection<String> existing, Duration canaryTime) {
     instances.keySet().retainAll(existing);
+    rechecks.keySet().retainAll(existing);
     for (String name : existing) {
       if (statistics.read(name).availability() != CallStatistics.Availability.DOWN) {
         instances.putIfAbsent(name, new InstanceWatch(statistics, name, CallCounts.NONE));
@@ -78,6 +79,13 @@ final class VersionWatch {
   }
 
   private PluginStanding judge(Duration canaryTime) {
+    for (String name : instances.keySet()) {
+      CheckResult result =
+          checks.resultOfUpdate(name).and(rechecks.getOrDefault(name, CheckResult.passed()));
+      if (result instanceof CheckResult.Failed) {
+        return new PluginStanding.Failed(result.problem(name).orElseThrow(), update.reversible());
+      }
+    }
     TreeMap<ProbationVerdict.Kind, String> evidence = new TreeMap<>();
     instances.forEach(
         (name, watch) -> {
@@ -100,6 +108,7 @@ final class VersionWatch {
     // An idle version has no failures either, so it earns the last second by passing the check.
     if (served.compareTo(canaryTime) < 0 && next.compareTo(canaryTime) >= 0) {
       checkIfDue();
+      Optional<String> checkFailure = recheckProblem();
       if (checkFailure.isPresent()) {
         return uncounted(checkFailure.get());
       }
@@ -109,10 +118,16 @@ final class VersionWatch {
   }
 
   private void checkIfDue() {
-    if (checkFailure.isEmpty() || --observationsUntilCheck == 0) {
-      checkFailure = instances.keySet().stream().map(check).flatMap(Optional::stream).findFirst();
+    if (recheckProblem().isEmpty() || --observationsUntilCheck == 0) {
+      instances.keySet().forEach(name -> rechecks.put(name, checks.recheck(name)));
       observationsUntilCheck = CHECK_PAUSE;
     }
+  }
+
+  private Optional<String> recheckProblem() {
+    return rechecks.entrySet().stream()
+        .flatMap(each -> each.getValue().problem(each.getKey()).stream())
+        .findFirst();
   }
 
   private PluginStanding uncounted(String evidence) {

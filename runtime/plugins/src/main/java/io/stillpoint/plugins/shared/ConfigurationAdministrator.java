@@ -128,7 +128,7 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
     } else if (!edit.set().isEmpty() || !edit.unset().isEmpty()) {
       tested(homeFile(name, edit).orElseGet(() -> require(deployment.lastKnown(), name)), edit);
     } else {
-      DeclaredConfiguration.failOn(checks.probe(name));
+      DeclaredConfiguration.failOn(checks.check(name).problem(name));
     }
   }
 

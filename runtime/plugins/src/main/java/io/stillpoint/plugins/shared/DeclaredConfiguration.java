@@ -46,7 +46,7 @@ public final class DeclaredConfiguration {
       failOn(
           reconciler
               .awaitServing(instance.name(), SERVING_TIMEOUT)
-              .or(() -> checks.probe(instance.name())));
+              .or(() -> checks.check(instance.name()).problem(instance.name())));
     }
   }
 

@@ -8,12 +8,14 @@ import io.stillpoint.engine.admin.CallCounts;
 import io.stillpoint.engine.admin.CallCounts.Tally;
 import io.stillpoint.engine.admin.CallStatistics;
 import io.stillpoint.engine.admin.CallStatistics.Availability;
+import io.stillpoint.engine.admin.CheckResult;
+import io.stillpoint.engine.admin.InstanceChecks;
 import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.plugins.jar.ProbationState;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +27,15 @@ class VersionWatchTest {
   private CallCounts own = CallCounts.NONE;
   private CallCounts peer = reads(new Tally(1_000, 0, 0));
   private String peerVersion = "1.0.0";
-  private Optional<String> check = Optional.empty();
+  private CheckResult check = CheckResult.passed();
+  private CheckResult admission = CheckResult.passed();
+
+  private final InstanceChecks checks =
+      (InstanceChecks)
+          Proxy.newProxyInstance(
+              getClass().getClassLoader(),
+              new Class<?>[] {InstanceChecks.class},
+              (proxy, method, arguments) -> method.getName().equals("recheck") ? check : admission);
 
   private final CallStatistics statistics =
       new CallStatistics() {
@@ -46,14 +56,21 @@ class VersionWatchTest {
           ProbationState.begun("2.0.0", false),
           Map.of("main", CallCounts.NONE),
           statistics,
-          instance -> check);
+          checks);
+
+  @Test
+  void failsIfTheCheckFailsAfterAdmission() {
+    admission = new CheckResult.Failed("a deleted table was still there.");
+    observe(Tally.ZERO, Tally.ZERO);
+    assertInstanceOf(PluginStanding.Failed.class, watch.standing());
+  }
 
   @Test
   void endsIdleCanaryOnlyOnceTheCheckPasses() {
-    check = Optional.of("It timed out.");
+    check = new CheckResult.Incomplete("It timed out.");
     observe(Tally.ZERO, Tally.ZERO);
     assertEquals(4, servedSeconds());
-    check = Optional.empty();
+    check = CheckResult.passed();
     observe(Tally.ZERO, Tally.ZERO);
     assertTrue(servedSeconds() >= 5);
   }

@@ -12,7 +12,6 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.format.table.TableSnapshots;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -78,12 +77,7 @@ public final class GuardedSnapshots implements SnapshotEngine {
     try {
       return new Snapshot(
           guarded(
-              "openTableSnapshot",
-              // The table that probes use has a status that is meant to keep clients away.
-              () ->
-                  account.equals(SystemTables.ACCOUNT) && table.equals(SystemTables.STAMPS.name())
-                      ? snapshots.openTableSnapshot(account, table, deadline)
-                      : TableSnapshots.open(snapshots, account, table, deadline)));
+              "openTableSnapshot", () -> TableSnapshots.open(snapshots, account, table, deadline)));
     } catch (RuntimeException e) {
       openCount.decrementAndGet();
       throw e;

@@ -27,6 +27,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.engine.backend.probe.ProbeTables;
 import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.metadata.GenericStore;
@@ -235,7 +236,10 @@ public final class GuardedStorage implements StorageEngine {
     return read("describe", deadline, () -> storage.describe(table, deadline));
   }
 
-  /** Hides the tables of the generic metadata store, whose documents are not table definitions. */
+  /**
+   * Hides the tables of the generic metadata store and of the compatibility check, whose documents
+   * are not table definitions.
+   */
   @Override
   public List<StoredTable> tables(Deadline deadline) {
     return read(
@@ -243,7 +247,7 @@ public final class GuardedStorage implements StorageEngine {
         deadline,
         () ->
             storage.tables(deadline).stream()
-                .filter(table -> !GenericStore.owns(table.id()))
+                .filter(table -> !GenericStore.owns(table.id()) && !ProbeTables.includes(table))
                 .toList());
   }
 

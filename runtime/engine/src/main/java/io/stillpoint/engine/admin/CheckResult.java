@@ -1,0 +1,37 @@
+package io.stillpoint.engine.admin;
+
+import java.util.Optional;
+
+/** What the compatibility check has shown about a backend instance. */
+public sealed interface CheckResult {
+  static CheckResult passed() {
+    return new Passed();
+  }
+
+  /** Every test has run and passed. */
+  record Passed() implements CheckResult {}
+
+  /** No test has failed, but one could not run, as on a full database. This proves nothing. */
+  record Incomplete(String reason) implements CheckResult {}
+
+  /** The backend has broken the storage contract, or cannot read an earlier version's data. */
+  record Failed(String reason) implements CheckResult {}
+
+  /** Returns the worse of two results, or this one if they are of the same kind. */
+  default CheckResult and(CheckResult other) {
+    boolean otherIsWorse =
+        this instanceof Passed || (this instanceof Incomplete && other instanceof Failed);
+    return otherIsWorse ? other : this;
+  }
+
+  /** Returns a sentence for the operator, unless the check has passed. */
+  default Optional<String> problem(String instance) {
+    if (this instanceof Failed failed) {
+      return Optional.of("'" + instance + "' failed its compatibility check: " + failed.reason());
+    }
+    return this instanceof Incomplete incomplete
+        ? Optional.of(
+            "'" + instance + "' could not complete its compatibility check: " + incomplete.reason())
+        : Optional.empty();
+  }
+}

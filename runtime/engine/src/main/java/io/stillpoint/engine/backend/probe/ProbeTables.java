@@ -1,0 +1,58 @@
+package io.stillpoint.engine.backend.probe;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.format.table.SystemTables;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.UUID;
+
+/** Names and creates the hidden tables of the compatibility check. */
+public final class ProbeTables {
+  private static final String PREFIX = "probe-";
+
+  /** The probe table, which one version writes and all later ones only read. */
+  static final String REFERENCE = PREFIX + "1";
+
+  /** The table in which all servers test writes, each test in partitions of its own. */
+  static final String SCRATCH = PREFIX + "scratch";
+
+  /** Begins the name of a table that one test creates and deletes. */
+  static final String TEMPORARY = PREFIX + "temporary-";
+
+  /** The document with which each of these tables is created. */
+  static final Bytes DRAFT = Bytes.utf8("probe draft");
+
+  /** The document of a probe table that is complete, and that its writer could read. */
+  static final Bytes SEALED =
+      Bytes.utf8("probe sealed \"\\'").concat(ProbeData.hex("c3a9f09f988020"));
+
+  private ProbeTables() {}
+
+  /** Returns whether a table belongs to the check. Its document is then not a table definition. */
+  public static boolean includes(StoredTable table) {
+    return table.account().equals(SystemTables.ACCOUNT) && table.name().startsWith(PREFIX);
+  }
+
+  /**
+   * A document that a backend has garbled counts too, so that it fails instead of being replaced.
+   */
+  static boolean isSealed(StoredTable table) {
+    return !table.document().equals(DRAFT);
+  }
+
+  static TableId id(String name) {
+    return new TableId(UUID.nameUUIDFromBytes(Bytes.utf8(name).array()));
+  }
+
+  /** The revision is the time, for the reason that {@link SystemTables#creation} gives. */
+  static NewTable creation(String name, Set<Integer> indexes, Instant now) {
+    Set<Integer> spaces = new HashSet<>(Spaces.FIXED);
+    spaces.addAll(indexes);
+    return new NewTable(id(name), SystemTables.ACCOUNT, name, spaces, DRAFT, now.toEpochMilli());
+  }
+}

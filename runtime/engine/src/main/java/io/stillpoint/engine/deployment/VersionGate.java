@@ -1,0 +1,211 @@
+package io.stillpoint.engine.deployment;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.admin.CheckResult;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BackendVersions;
+import io.stillpoint.engine.backend.InstanceAdmission;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backend.Verdict;
+import io.stillpoint.engine.backend.probe.CompatibilityCheck;
+import io.stillpoint.support.concurrent.Wait;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a new version of a backend from serving until it has passed the compatibility check (RT-3).
+ * This is part of admission, so it does not matter whether a command, a file or a restart has
+ * brought the version. The version that last served an instance is not checked again, so the check
+ * cannot stand in the way of its return after a rejected update, or an ordinary restart.
+ * Thread-safe.
+ */
+@Component(service = VersionGate.class)
+public final class VersionGate {
+  private static final Logger LOG = LoggerFactory.getLogger(VersionGate.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /**
+   * Creating tables takes seconds on some databases. Requests wait only this long for that test.
+   */
+  private static final Duration CATALOG_WAIT = Duration.ofMillis(500);
+
+  private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(60);
+
+  private final InstanceAdmission admission;
+  private final BackendVersions versions;
+  private final InstanceProbes probes;
+  private final LocalState state;
+
+  /** The result of the running version, for each instance that is about to be updated. */
+  private final Map<String, CheckResult> baselines = new ConcurrentHashMap<>();
+
+  /** The latest version of each instance, if its operations were tested without a failure. */
+  private final Map<String, Tested> tested = new ConcurrentHashMap<>();
+
+  private record Tested(
+      String version, CheckResult operations, CompletableFuture<CheckResult> catalog) {
+    CheckResult resultSoFar() {
+      return operations.and(catalog.getNow(CheckResult.passed()));
+    }
+  }
+
+  /** How a version relates to the one that last served its instance on this server. */
+  private enum Novelty {
+    /** It is that version. */
+    SAME,
+    /** There was none. The version only has to read the probe table, or to write it. */
+    FIRST,
+    /** It replaces that version, and takes the whole check. */
+    SUCCESSOR
+  }
+
+  @Activate
+  public VersionGate(
+      @Reference BackendDirectory backends,
+      @Reference BackendVersions versions,
+      @Reference InstanceProbes probes,
+      @Reference LocalState state) {
+    admission = backends.admission();
+    this.versions = versions;
+    this.probes = probes;
+    this.state = state;
+  }
+
+  /** Notes how the running version has fared, which shows whether the database accepts writes. */
+  void expectUpdate(String instance, CheckResult baseline) {
+    baselines.put(instance, baseline);
+  }
+
+  /** Returns what the check has shown since the instance's version was replaced. Does not block. */
+  CheckResult resultOfUpdate(String instance) {
+    Tested last = tested.get(instance);
+    return last == null ? CheckResult.passed() : last.resultSoFar();
+  }
+
+  /** Lets a version serve without the check, on an operator's word. */
+  void accept(String instance, String version) {
+    lastVersion(instance).set(Optional.of(version));
+    tested.remove(instance);
+    admission.reconsider(instance);
+  }
+
+  /** Begins one attempt to admit an instance. */
+  Attempt begin(Lease<StorageEngine> lease) {
+    return new Attempt(lease);
+  }
+
+  private LocalState.Section<Optional<String>> lastVersion(String instance) {
+    return state.text("backend/" + instance);
+  }
+
+  /**
+   * The check's three steps in an admission. Each blocks, and returns the verdict if the admission
+   * must not continue. Not thread-safe.
+   */
+  final class Attempt {
+    private final Lease<StorageEngine> lease;
+    private final String name;
+    private final Optional<String> version;
+    private final Novelty novelty;
+    private final boolean previousPassed;
+    private final Deadline deadline = Deadline.after(TIMEOUT);
+    private final CompatibilityCheck check;
+
+    private Attempt(Lease<StorageEngine> lease) {
+      this.lease = lease;
+      name = lease.properties().name();
+      version = versions.fingerprint(lease.properties());
+      Optional<String> last = lastVersion(name).get();
+      if (version.isEmpty() || version.equals(last)) {
+        novelty = Novelty.SAME;
+      } else {
+        novelty =
+            last.isEmpty() && !baselines.containsKey(name) ? Novelty.FIRST : Novelty.SUCCESSOR;
+      }
+      previousPassed = baselines.get(name) instanceof CheckResult.Passed;
+      check = probes.newCheck(lease, previousPassed, deadline);
+      tested.computeIfPresent(
+          name, (key, old) -> version.equals(Optional.of(old.version())) ? old : null);
+    }
+
+    /**
+     * Comes first, because a version that misreads the stamps would make a database look restored.
+     */
+    Optional<Verdict> readEarlierData() {
+      if (novelty == Novelty.SAME || !lease.properties().durable()) {
+        return Optional.empty();
+      }
+      CheckResult result = check.readProbeTable();
+      boolean overlooked =
+          previousPassed && result instanceof CheckResult.Passed && !check.hasProbeTable();
+      return stopUnlessPassed(
+          overlooked ? new CheckResult.Failed("it did not find the probe table.") : result);
+    }
+
+    /** Writes, so the database must be known to belong to this deployment. */
+    Optional<Verdict> testOperations() {
+      // An instance whose timeline is in doubt makes an attempt every second.
+      if (novelty != Novelty.SUCCESSOR || tested.containsKey(name)) {
+        return Optional.empty();
+      }
+      Deadline catalogWait = Deadline.after(CATALOG_WAIT);
+      CompletableFuture<CheckResult> catalog =
+          probes
+              .newCheck(lease, previousPassed, Deadline.after(CATALOG_TIMEOUT))
+              .startCatalogTest();
+      CheckResult result = check.testOperations(probes.ofMetadataStore(name, deadline));
+      Wait.until(catalogWait, Duration.ofMillis(2), catalog::isDone);
+      result = result.and(catalog.getNow(CheckResult.passed()));
+      if (result instanceof CheckResult.Failed
+          || (previousPassed && result instanceof CheckResult.Incomplete)) {
+        return stopUnlessPassed(result);
+      }
+      if (lease.properties().durable() && !check.hasProbeTable()) {
+        result =
+            result.and(new CheckResult.Incomplete("no earlier version has written a probe table."));
+      }
+      Tested outcome = new Tested(version.orElseThrow(), result, catalog);
+      tested.put(name, outcome);
+      var unused = catalog.thenRun(() -> outcome.resultSoFar().problem(name).ifPresent(LOG::warn));
+      return Optional.empty();
+    }
+
+    /** Leaves a probe table for the next version, and remembers this one unless it is unproven. */
+    Optional<Verdict> finish() {
+      if (version.isEmpty()) {
+        return Optional.empty();
+      }
+      if (lease.properties().durable() || novelty == Novelty.SUCCESSOR) {
+        CheckResult written = check.writeProbeTableIfAbsent();
+        if (written instanceof CheckResult.Failed && novelty != Novelty.SAME) {
+          return stopUnlessPassed(written);
+        }
+        written.problem(name).ifPresent(LOG::info);
+      }
+      if (novelty != Novelty.SAME && resultOfUpdate(name) instanceof CheckResult.Passed) {
+        lastVersion(name).setWithoutSync(version);
+      }
+      baselines.remove(name);
+      return Optional.empty();
+    }
+
+    /** A failure is final, because a version that fails only sometimes would pass in the end. */
+    private Optional<Verdict> stopUnlessPassed(CheckResult result) {
+      Optional<String> problem = result.problem(name);
+      if (result instanceof CheckResult.Failed) {
+        admission.rejectUntilRecovered(
+            lease, InstanceAdmission.Obstacle.INCOMPATIBLE_VERSION, problem.orElseThrow());
+      }
+      return problem.map(Verdict::pending);
+    }
+  }
+}
