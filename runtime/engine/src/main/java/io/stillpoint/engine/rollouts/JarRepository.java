@@ -2,6 +2,7 @@ package io.stillpoint.engine.rollouts;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.LocalJars;
@@ -63,16 +64,30 @@ public final class JarRepository {
     if (!isLocal(digest)) {
       return;
     }
+    boolean isNew = metadata.get(JARS, digest).isEmpty();
     metadata.put(JARS, digest, Bytes.utf8(digest));
     try (InputStream in = requireLocal().open(digest)) {
       int part = 0;
       byte[] bytes;
       do {
         bytes = in.readNBytes(PART_BYTES);
-        metadata.put(PARTS, partKey(digest, part++), Bytes.wrap(bytes));
+        String key = partKey(digest, part++);
+        if (!isNew || !createPart(key, Bytes.wrap(bytes))) {
+          metadata.put(PARTS, key, Bytes.wrap(bytes));
+        }
       } while (bytes.length == PART_BYTES);
     } catch (IOException e) {
       throw failure(e);
+    }
+  }
+
+  /** Takes one round trip, where a put takes two. Returns false if the part exists. */
+  private boolean createPart(String key, Bytes bytes) {
+    try {
+      metadata.replace(PARTS, key, Optional.empty(), bytes);
+      return true;
+    } catch (StaleRevisionException e) {
+      return false;
     }
   }
 
