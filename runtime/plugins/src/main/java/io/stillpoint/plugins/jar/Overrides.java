@@ -98,11 +98,12 @@ public final class Overrides {
   /**
    * Checks that the shipped bundle can take the place of an override, which need not be running.
    */
-  public void requireShippedCanReplace(String bundle, Source override) throws RejectedJarException {
+  public void requireShippedCanReplace(PluginState state) throws RejectedJarException {
+    String bundle = state.bundle();
     if (shipped.find(bundle).isEmpty()) {
       throw new RejectedJarException("This server's distribution has no " + bundle + ".");
     }
-    Comparison jars = compare(bundle, override).orElse(null);
+    Comparison jars = compare(bundle, state.pinned().orElse(state.declared())).orElse(null);
     if (jars != null && jars.shipped().schema() < jars.override().schema()) {
       throw new RejectedJarException(
           "The shipped %s knows only schema version %d, but the databases may have %d. A schema upgrade only rolls forward."

@@ -229,7 +229,7 @@ public final class DeclaredPlugins {
     String bundle = plugin.bundle();
     requireNoFile(bundle);
     if (plugin.origin() == Plugin.Origin.SHIPPED) {
-      overrides.requireShippedCanReplace(bundle, store.stateOf(bundle).declared());
+      overrides.requireShippedCanReplace(store.stateOf(bundle));
     } else if (occasion == Occasion.CHANGE) {
       overrides.requireNotSuperseded(bundle, sourceOf(plugin));
     }
@@ -282,12 +282,16 @@ public final class DeclaredPlugins {
     } else if (!hasApplied(plugin)) {
       return new PluginStanding.NotRun("This server has not applied the version.");
     }
+    PluginOwners owners = deployed.owners(state);
     PluginStanding standing =
-        switch (deployed.owners(state).effective()) {
+        switch (owners.effective()) {
           case PIN -> new PluginStanding.NotRun(LocalPins.describe(plugin.bundle()));
           case FILE ->
               new PluginStanding.NotRun("A file in deploy/ owns the bundle on this server.");
-          case DEPLOYMENT, DISTRIBUTION -> probation.standing(plugin.bundle());
+          case DEPLOYMENT, DISTRIBUTION ->
+              owners.declared().equals(state.declared())
+                  ? probation.standing(plugin.bundle())
+                  : new PluginStanding.NotRun(String.join(" ", owners.notes()));
         };
     // After a concurrent rollback, that would be the standing of the previous version.
     return state.equals(store.stateOf(plugin.bundle())) ? standing : standing(plugin);

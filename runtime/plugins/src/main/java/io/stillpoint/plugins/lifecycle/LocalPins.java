@@ -77,8 +77,7 @@ public final class LocalPins {
     return runner.change(
         "Roll back " + bundle,
         () -> {
-          PluginState state = store.stateOf(bundle);
-          overrides.requireShippedCanReplace(bundle, state.pinned().orElse(state.declared()));
+          overrides.requireShippedCanReplace(store.stateOf(bundle));
           return plugins.apply(planPin(bundle, Source.SHIPPED, consent));
         });
   }

@@ -162,9 +162,10 @@ class StartupBundlesTest {
   void refusesTheShippedBundleInPlaceOfAHigherSchema() throws Exception {
     Source raised = store.add(jar("fix.jar", "acme", "2", 1));
     Overrides overrides = new Overrides(ShippedJars.in(data.resolve("bundles")), store);
-    overrides.requireShippedCanReplace("acme", declared.declared());
+    overrides.requireShippedCanReplace(declared);
     assertThrows(
-        RejectedJarException.class, () -> overrides.requireShippedCanReplace("acme", raised));
+        RejectedJarException.class,
+        () -> overrides.requireShippedCanReplace(declared.withDeclared(raised)));
   }
 
   @Test
