@@ -9,7 +9,8 @@ import java.util.List;
  *
  * @param entries in range order, ending with the entry that reached the count or byte limit, or
  *     earlier if time is running out
- * @param more false if the range is exhausted; if true, the next page may still be empty
+ * @param more false if the range is exhausted; may be true only if a limit or the time ended the
+ *     page, and the next page may still be empty
  */
 public record Page(List<Entry> entries, boolean more) {
   public Page {

@@ -129,6 +129,9 @@ public interface StorageEngine {
    * Reads one page of a range. The page has only committed entries, and is as of one instant if the
    * database can provide that. The page is empty only if the range is.
    *
+   * <p>Each page is a read of its own. A request that starts where an earlier page ended checks the
+   * revision again and, if it is consistent, sees the writes that were acknowledged in between.
+   *
    * @return the page, or a failure as for {@link #read}
    */
   CompletionStage<Page> range(RangeRequest request, Deadline deadline);
@@ -161,7 +164,8 @@ public interface StorageEngine {
   /**
    * Bulk-loads entries, keeping their write IDs and replacing existing entries. The load is not
    * atomic: after any error, the caller must retry it or discard the table. The caller must also
-   * {@link #alter} the table before admitting client writes, which fences any delayed load.
+   * {@link #alter} the table before admitting client writes, which fences any delayed load. Once a
+   * load has returned, consistent reads and commits see its entries.
    *
    * @throws StaleRevisionException as for {@link #read}
    * @throws io.stillpoint.api.error.OutcomeUnknownException if some entries may have been written

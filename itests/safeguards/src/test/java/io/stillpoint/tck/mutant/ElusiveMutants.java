@@ -28,7 +28,7 @@ final class ElusiveMutants {
         ofRocks(
                 "a segment's page gives up after examining 10,000 entries",
                 "Extremes#readsAndRemovesLargeSpace",
-                "DDB-3/whole-segment")
+                "DDB-3/model-entries")
             .edit(
                 STORAGE,
                 "for (; cursor.isValid() && entries.size() < limit; step.run()) {",
@@ -36,7 +36,7 @@ final class ElusiveMutants {
                     + " && (range.segment() == null || examined++ < 10_000); step.run()) {"),
         ofRocks(
                 "the greatest page size overflows",
-                "Extremes#acceptsExtremePageLimitsAndSegments",
+                "Extremes#acceptsExtremePageLimits",
                 "DDB-3/extreme-limits")
             .edit(STORAGE, "request.maxEntries() + 1L", "request.maxEntries() + 1"),
         ofRocks(

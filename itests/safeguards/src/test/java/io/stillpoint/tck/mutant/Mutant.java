@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
  * @param name a description of the defect
  * @param edits the source edits, applied in order
  * @param target the test to run, such as {@code SqliteFileContractTest$Releases#method}; a class
- *     outside the module's TCK package needs its full name. Null for mutants of the matrix
+ *     outside the module's TCK package needs its full name. A further {@code #SMALL} selects an
+ *     argument of a parameterized contract test. Null for mutants of the matrix
  * @param id the ID of the assertion that must fail; null for mutants of the matrix
  */
 public record Mutant(MutantModule module, String name, List<Edit> edits, String target, String id) {

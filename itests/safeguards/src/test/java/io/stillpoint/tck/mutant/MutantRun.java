@@ -70,6 +70,7 @@ final class MutantRun {
             // Keep a mutant's results out of the compatibility table.
             .configurationParameter("stillpoint.tck.results", "")
             .configurationParameter("stillpoint.tck.failFast", "true")
+            .configurationParameter("stillpoint.tck.only", argument(mutant))
             .build();
     Listener listener = new Listener();
     FutureTask<Void> running =
@@ -90,6 +91,12 @@ final class MutantRun {
       throw new IllegalStateException("the launcher failed", e.getCause());
     }
     return new Verdict(listener.tests.get() > 0, false, listener.failure);
+  }
+
+  /** Returns the argument of a parameterized target, or "" for all. */
+  private static String argument(Mutant mutant) {
+    String[] target = mutant.target().split("#", -1);
+    return target.length > 2 ? target[2] : "";
   }
 
   /** Finds the mutant's target test, which may be inherited. */

@@ -78,6 +78,7 @@ final class Script {
     COMPLETE_JOB,
     PUBLISH,
     DELETE_PUBLICATION,
+    LARGEST_PUT,
     HEAVY_BATCH,
     LARGE_BATCH,
     LARGE_DELETE_BATCH,
@@ -158,6 +159,7 @@ final class Script {
       case DROP_INDEX -> model.alter(main, Bytes.utf8("dropped"), Set.of(SECOND_INDEX));
       case DELETE_TABLE -> model.delete(DOOMED);
       case REUSE_TABLE_ID -> model.create(DOOMED, "Doomed", 1000);
+      case LARGEST_PUT -> putAll(List.of(largestItem()));
       case HEAVY_BATCH ->
           putAll(
               IntStream.range(0, 40)
@@ -262,6 +264,11 @@ final class Script {
   static Entry entry(String partition, String sort, Bytes content) {
     EntryKey key = new EntryKey(Bytes.utf8(partition), Bytes.utf8(sort));
     return new Entry(key, WriteId.fresh(), Model.value(key, content));
+  }
+
+  private Entry largestItem() {
+    int length = (int) Math.min(2_460_000, storage().limits().maxBatchBytes() - 4096);
+    return entry("p".repeat(2048), "s".repeat(1024), Bytes.utf8("x".repeat(length)));
   }
 
   /** Every 300th entry is large, in case a backend treats large writes differently. */

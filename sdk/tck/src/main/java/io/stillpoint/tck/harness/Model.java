@@ -14,6 +14,7 @@ import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.LoadedItem;
 import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The reference model: sorted maps that hold what a backend has acknowledged. Each change goes to
@@ -65,6 +67,11 @@ public final class Model {
   /** Returns the model's live map of a space. */
   public NavigableMap<EntryKey, Entry> space(TableId table, int space) {
     return Lookups.require(entries, table).computeIfAbsent(space, key -> new TreeMap<>());
+  }
+
+  /** Returns the model's entry, or null if it is absent. */
+  public @Nullable Entry entry(ReadKey at) {
+    return space(at.table(), at.space()).get(at.key());
   }
 
   /** Creates a table with one index. If the ID is being deleted, waits for that first. */
@@ -138,7 +145,11 @@ public final class Model {
     }
     CommitOutcome expected =
         batch.evaluate(change -> space(change.table(), change.space()).get(change.key()));
-    requireEqual("DDB-4/model", "a commit has the model's outcome", expected, outcome);
+    require(
+        "DDB-4/model",
+        "a commit has the model's outcome",
+        expected.equals(outcome),
+        () -> "%.600s, not %.600s".formatted(outcome, expected));
     if (outcome instanceof CommitOutcome.Applied) {
       for (Change change : batch.changes()) {
         NavigableMap<EntryKey, Entry> space = space(change.table(), change.space());

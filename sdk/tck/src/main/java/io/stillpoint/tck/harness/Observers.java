@@ -118,7 +118,8 @@ public final class Observers implements AutoCloseable {
             }));
   }
 
-  private boolean hasFailed() {
+  /** Returns whether a check has failed, which ends all checks. */
+  public boolean hasFailed() {
     return failure.get() != null;
   }
 

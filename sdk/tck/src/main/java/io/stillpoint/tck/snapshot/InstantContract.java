@@ -1,7 +1,6 @@
 package io.stillpoint.tck.snapshot;
 
 import static io.stillpoint.tck.harness.ContractAssertions.require;
-import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
 
 import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.error.LimitExceededException;
@@ -125,25 +124,6 @@ public abstract class InstantContract extends SnapshotContractTest {
       versions.add(Integer.parseInt(entry.value().utf8()));
     }
     return versions;
-  }
-
-  @Test
-  void keepsRecordAndEntriesOfOpenCall() {
-    Model model = new Model(this::storage);
-    TableId id = model.create(TableId.random(), "Later", 1).id();
-    advance(model, id, 1);
-    StoredTable before = model.table(id);
-    try (TableSnapshot snapshot = openRaw("Later")) {
-      model.alter(id, text("later"), before.spaces());
-      put(model.table(id).at(), KEYS.get(0), "2");
-      requireEqual(
-          "CONF-2/one-instant", "the record is that of the open call", before, snapshot.table());
-      requireEqual(
-          "CONF-2/one-instant",
-          "the items are those of the open call",
-          List.of(1, 1),
-          versions(snapshot.items()));
-    }
   }
 
   /** The items span several pages, and are overwritten again after the first. */

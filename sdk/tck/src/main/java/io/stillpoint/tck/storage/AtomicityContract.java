@@ -1,244 +1,317 @@
 package io.stillpoint.tck.storage;
 
 import static io.stillpoint.tck.harness.ContractAssertions.require;
+import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
-import io.stillpoint.api.storage.Fetch;
-import io.stillpoint.api.storage.KeyRange;
-import io.stillpoint.api.storage.Page;
-import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
-import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.Spaces;
-import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
-import io.stillpoint.support.concurrent.Stages;
+import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.tck.harness.Commits;
 import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.Contracts;
 import io.stillpoint.tck.harness.Model;
 import io.stillpoint.tck.harness.Observers;
-import io.stillpoint.tck.harness.Observers.Pauses;
 import io.stillpoint.tck.harness.Weakening;
+import io.stillpoint.tck.model.Population;
+import io.stillpoint.tck.model.Rewrites;
+import io.stillpoint.tck.model.Shape;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Looks for part of a batch in concurrent reads and pages. Every batch rewrites the same entries,
- * and alternately puts and deletes one more, so each instant shows one write ID. The value of each
- * entry, "true" or "false", tells whether its batch put that alternating entry.
+ * Verifies that a batch of any size is one indivisible step. Concurrent reads, pages and snapshots
+ * see all of it or nothing, and no other call comes between its checks and its writes.
  */
 @Tag("DDB-11")
 @Tag(Contracts.FULL)
 public abstract class AtomicityContract extends ContractTest {
-  private static final EntryKey ALTERNATING = key("p", "m");
-  private static final int READERS = 4;
+  private static final Duration MINIMUM_TIME = Duration.ofSeconds(2);
 
-  private final List<StoredTable> tables = new ArrayList<>();
-  private final List<ReadKey> keys = new ArrayList<>();
+  private final Model model = new Model(this::storage);
+  private final TableId id = TableId.random();
+  private final Random random = new Random(0);
+
+  /** A write, and the call that tries to come between its checks and its effect. */
+  private enum Rivalry {
+    COMMIT_AND_SINGLE_PUT,
+    COMMIT_AND_ALTER,
+    TWO_COMMITS,
+    LOAD_AND_ALTER
+  }
+
+  @BeforeEach
+  void createTable() {
+    model.create(id, "Atomic", 1);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void readsBatchAtOneInstant(Shape shape) throws Exception {
+    requireObservable(
+        !Contracts.isBusy() || shape == Shape.SMALL || shape == Shape.MANY_ENTRIES,
+        "some sizes, which a busy run omits");
+    Population population = population(shape);
+    List<ReadKey> keys = addresses(population, id, Spaces.ITEMS, population.batchCapacity());
+    Rewrites rewrites = new Rewrites(model, storage(), keys, population);
+    rewrites.readByKey(Population.sample(keys, 3));
+    rewrites.readByKey(keys);
+    readSpace(rewrites, keys);
+    observe(rewrites, shape);
+  }
 
   @Test
   void readsBatchAcrossTablesAndSpacesAtOneInstant() throws Exception {
-    for (int i = 0; i < 3; i++) {
-      addKeys(createTable("Table" + i), 2, List.of(Spaces.ITEMS, Spaces.TOKENS, Spaces.STREAM));
-    }
-    if (!backendUnderTest().weakenings().contains(Weakening.UNLOCKED_DERIVED_ENTRIES)) {
-      for (int space : List.of(Spaces.FIRST_INDEX, Spaces.DIRTY)) {
-        keys.add(new ReadKey(keys.get(0).table(), space, keys.get(0).key()));
+    Population population = population(Shape.SMALL);
+    List<ReadKey> keys = new ArrayList<>();
+    for (TableId table :
+        List.of(
+            id,
+            model.create(TableId.random(), "Second", 1).id(),
+            model.create(TableId.random(), "Third", 1).id())) {
+      for (int space : List.of(Spaces.ITEMS, Spaces.TOKENS, Spaces.STREAM)) {
+        keys.addAll(addresses(population, table, space, 2));
       }
     }
-    observe(500, "DDB-11/torn-read", reader -> read(keys));
+    if (!declares(Weakening.UNLOCKED_DERIVED_ENTRIES)) {
+      keys.addAll(addresses(population, id, Spaces.FIRST_INDEX, 2));
+      if (!declares(Weakening.AT_LEAST_ONCE_QUEUES)) {
+        keys.addAll(addresses(population, id, Spaces.DIRTY, 2));
+      }
+    }
+    observeByKey(population, keys);
   }
 
-  /** Small reads and batches, and those that only delete, often have a code path of their own. */
+  /** Small reads and batches often have a code path of their own. */
   @ParameterizedTest
   @ValueSource(ints = {Spaces.ITEMS, Spaces.STREAM, Spaces.FIRST_INDEX})
   void readsPairAtOneInstant(int space) throws Exception {
     requireObservable(
-        !Spaces.isDerived(space)
-            || !backendUnderTest().weakenings().contains(Weakening.UNLOCKED_DERIVED_ENTRIES),
+        !Spaces.isDerived(space) || !declares(Weakening.UNLOCKED_DERIVED_ENTRIES),
         "an item and its index entry at one instant, which the backend does not promise");
-    Model model = new Model(this::storage);
-    StoredTable table = model.create(TableId.random(), "Pair", 1);
-    List<ReadKey> pair =
+    observeByKey(
+        population(Shape.SMALL),
         List.of(
-            new ReadKey(table.id(), Spaces.ITEMS, key("p", "")),
-            new ReadKey(table.id(), space, key(space == Spaces.ITEMS ? "q" : "p", "")));
+            new ReadKey(id, Spaces.ITEMS, key("p", "")),
+            new ReadKey(id, space, key(space == Spaces.ITEMS ? "q" : "p", ""))));
+  }
+
+  @Test
+  void readsIndexPageAtOneInstant() throws Exception {
+    requireObservable(
+        !declares(Weakening.READ_COMMITTED_RANGES),
+        "pages of one instant, which the backend does not promise");
+    Population population = population(Shape.SMALL);
+    List<ReadKey> keys = addresses(population, id, Spaces.FIRST_INDEX, population.batchCapacity());
+    Rewrites rewrites = new Rewrites(model, storage(), keys, population);
+    readSpace(rewrites, keys);
+    observe(rewrites, Shape.SMALL);
+  }
+
+  private void observeByKey(Population population, List<ReadKey> keys) throws Exception {
+    Rewrites rewrites = new Rewrites(model, storage(), keys, population);
+    rewrites.readByKey(keys);
+    observe(rewrites, Shape.SMALL);
+  }
+
+  private void readSpace(Rewrites rewrites, List<ReadKey> keys) {
+    if (!declares(Weakening.READ_COMMITTED_RANGES)) {
+      rewrites.readPages(keys);
+    }
+    if (backendUnderTest().snapshotBehavior().supported()) {
+      rewrites.readSnapshots(snapshotEngine(), keys);
+    }
+  }
+
+  /**
+   * Each cycle commits every kind of batch, and then waits for readers that it has starved. One
+   * thread repeats the first reader, and the others take the readers in turn. Small batches leave
+   * narrow gaps, so they need more cycles and more competition for the processors.
+   */
+  private void observe(Rewrites rewrites, Shape shape) throws Exception {
+    List<Runnable> readers = rewrites.readers();
+    Set<Integer> finished = ConcurrentHashMap.newKeySet();
+    AtomicInteger turn = new AtomicInteger();
     IntConsumer check =
-        reader -> {
-          List<Entry> read =
-              Stages.await(storage().read(List.of(table.at()), pair, true, Model.deadline()));
-          require(
-              "DDB-11/torn-read",
-              "two entries that are put and deleted together are read together",
-              (read.get(0) == null) == (read.get(1) == null),
-              () -> read);
+        thread -> {
+          int reader = thread == 0 ? 0 : turn.incrementAndGet() % readers.size();
+          readers.get(reader).run();
+          finished.add(reader);
         };
-    try (Observers readers = new Observers(work(), READERS, Pauses.PREEMPTED, check)) {
-      repeat(
-          300,
-          round -> {
-            List<Change> changes =
-                pair.stream().map(at -> putOrDelete(at, round % 2 == 0)).toList();
-            readers.write(() -> model.commit(changes));
+    boolean small = shape == Shape.SMALL;
+    try (Observers observers =
+        small
+            ? new Observers(work(), 4, Observers.Pauses.PREEMPTED, check)
+            : new Observers(work(), 2, Observers.Pauses.NONE, check)) {
+      repeatFor(
+          MINIMUM_TIME,
+          small ? 100 : 15,
+          cycle -> {
+            finished.clear();
+            for (int batch = 0; batch < Rewrites.CYCLE; batch++) {
+              observers.write(rewrites::commitNext);
+            }
+            work()
+                .count(
+                    "cycles of batches that every reader checked",
+                    Wait.until(
+                        defaultDeadline(),
+                        Duration.ofMillis(1),
+                        () -> finished.size() == readers.size() || observers.hasFailed()));
           });
     }
   }
 
-  private static Change putOrDelete(ReadKey at, boolean put) {
-    return put
-        ? Change.put(at.table(), at.space(), at.key(), Expectation.any(), text("x"))
-        : Change.delete(at.table(), at.space(), at.key(), Expectation.any());
-  }
-
-  /** The keys are spread over a batch that is larger than common chunk sizes. */
-  @Test
-  void readsLargeBatchAtOneInstant() throws Exception {
-    addKeys(createTable("Large"), largeBatch(6000), List.of(Spaces.ITEMS));
-    // 99 keys from the first to the last. With the alternating entry, a read has up to 100.
-    List<ReadKey> spread =
-        IntStream.range(0, 99)
-            .mapToObj(i -> keys.get(i * (keys.size() - 1) / 98))
-            .distinct()
-            .toList();
-    observe(backendUnderTest().repetitions(30), "DDB-11/torn-read", reader -> read(spread));
-  }
-
+  /**
+   * A backend may prepare a large write outside its lock. The rival starts at a random point of the
+   * time that such a write takes. Other contracts race small writes.
+   */
   @ParameterizedTest
-  @ValueSource(strings = {"small", "large", "index"})
-  void readsPageAtOneInstant(String kind) throws Exception {
-    requireObservable(
-        !backendUnderTest().weakenings().contains(Weakening.READ_COMMITTED_RANGES),
-        "pages of one instant, which the backend does not promise");
-    StoredTable table = createTable("Paged");
-    boolean large = kind.equals("large");
-    int space = kind.equals("index") ? Spaces.FIRST_INDEX : Spaces.ITEMS;
-    addKeys(table, large ? largeBatch(1200) : 40, List.of(space));
-    observe(
-        large ? 100 : 500,
-        "DDB-3/torn-page",
-        reader -> {
-          // Reader 0 scans the space, and reader 2 only its keys. Reader 1 reads partition "p"
-          // backward, and reader 3 forward.
-          KeyRange range =
-              reader % 2 == 0
-                  ? new KeyRange.OfSpace(null, null)
-                  : new KeyRange.OfPartition(text("p"), SortRange.ALL, reader == 1);
-          RangeRequest request =
-              new RangeRequest(
-                  table.at(),
-                  space,
-                  range,
-                  10_000,
-                  1 << 20,
-                  reader == 2 ? Fetch.KEYS : Fetch.VALUES,
-                  true);
-          Page page = Stages.await(storage().range(request, Model.deadline()));
-          // A partial page may end before the alternating entry, so only its write IDs are checked.
-          return page.more() ? withoutValues(page.entries()) : page.entries();
+  @EnumSource(names = {"LONG_KEYS", "HUGE_VALUES", "MANY_ENTRIES"})
+  void checksAndWritesInOneStep(Shape shape) throws Exception {
+    random.setSeed(seed());
+    Population population = population(shape);
+    List<Entry> items =
+        Population.sample(population.keys(), population.batchCapacity()).stream()
+            .map(key -> new Entry(key, WriteId.fresh(), population.value(key)))
+            .toList();
+    int rivalries = Rivalry.values().length;
+    int firstRivalry = random.nextInt(rivalries);
+    AtomicLong writeNanos = new AtomicLong();
+    repeatFor(
+        MINIMUM_TIME,
+        30 * rivalries,
+        round -> {
+          Rivalry rivalry = Rivalry.values()[(firstRivalry + round) % rivalries];
+          // The checks come early in a write, so short delays are more frequent.
+          Duration delay =
+              Duration.ofNanos((long) (writeNanos.get() * Math.pow(random.nextDouble(), 2) / 2));
+          long start = System.nanoTime();
+          switch (rivalry) {
+            case COMMIT_AND_SINGLE_PUT ->
+                raceCommit(
+                    items,
+                    List.of(
+                        new Entry(
+                            items.get(0).key(),
+                            WriteId.fresh(),
+                            Model.value(items.get(0).key(), Bytes.EMPTY))),
+                    delay);
+            case TWO_COMMITS -> raceCommit(items, items, Duration.ZERO);
+            case COMMIT_AND_ALTER -> raceAlter(items, commitOf(items), delay);
+            case LOAD_AND_ALTER -> raceAlter(items, loadOf(items), delay);
+          }
+          if (rivalry == Rivalry.TWO_COMMITS) {
+            writeNanos.set((System.nanoTime() - start) / 2);
+          }
         });
   }
 
-  private static List<Entry> withoutValues(List<Entry> entries) {
-    return entries.stream()
-        .map(entry -> new Entry(entry.key(), entry.writeId(), Bytes.EMPTY))
-        .toList();
+  private void raceCommit(List<Entry> items, List<Entry> rivalItems, Duration delay)
+      throws Exception {
+    Callable<Boolean> rival = commitOf(rivalItems);
+    List<Boolean> applied =
+        race("a large write", List.of(commitOf(items), () -> Wait.pause(delay) && rival.call()));
+    require(
+        "DDB-11/large-condition",
+        "of two batches that replace the same version, at most one is applied",
+        applied.contains(false),
+        () -> "both, with " + items.size() + " and " + rivalItems.size() + " changes");
   }
 
-  /** Returns a number of keys that leaves room in a batch for the alternating entry. */
-  private int largeBatch(int usual) {
-    return Math.min(
-        storage().limits().maxBatchEntries() - 1, backendUnderTest().repetitions(usual));
+  private void raceAlter(List<Entry> items, Callable<Boolean> write, Duration delay)
+      throws Exception {
+    // Even a load that is written in chunks must not reach its last entry after the alter.
+    EntryKey last = items.get(items.size() - 1).key();
+    AtomicReference<Expectation> afterAlter = new AtomicReference<>();
+    race(
+        "a large write",
+        List.of(
+            write,
+            () -> {
+              Wait.pause(delay);
+              model.alter(id, text("next"), Set.of(Spaces.FIRST_INDEX));
+              afterAlter.set(currentVersion(last));
+              return true;
+            }));
+    requireEqual(
+        "DDB-5/late-write",
+        "a write of " + items.size() + " entries has no effect once alter has returned",
+        currentVersion(last),
+        afterAlter.get());
   }
 
   /**
-   * Adds keys that every batch rewrites. A quarter have a partition of their own. The others share
-   * partition "p" with the alternating entry, and sort on both sides of it.
+   * Plans a commit on the condition that its first item is unchanged. Yields whether it applied.
    */
-  private void addKeys(StoredTable table, int count, List<Integer> spaces) {
-    tables.add(table);
-    for (int space : spaces) {
-      for (int i = 0; i < count; i++) {
-        String partition = i % 4 == 1 ? "q" + i : "p";
-        String sort = (i % 8 == 0 ? "a" : "z") + i;
-        keys.add(new ReadKey(table.id(), space, key(partition, sort)));
+  private Callable<Boolean> commitOf(List<Entry> items) {
+    List<Change> puts = new ArrayList<>();
+    for (Entry item : items) {
+      Expectation expectation = puts.isEmpty() ? currentVersion(item.key()) : Expectation.any();
+      puts.add(Change.put(id, Spaces.ITEMS, item.key(), expectation, item.value()));
+    }
+    Batch batch = model.batch(puts);
+    return () ->
+        Commits.commit(storage(), batch, defaultDeadline()) instanceof CommitOutcome.Applied;
+  }
+
+  private Callable<Boolean> loadOf(List<Entry> items) {
+    TableRevision planned = model.table(id).at();
+    List<Entry> fresh =
+        items.stream().map(item -> new Entry(item.key(), WriteId.fresh(), item.value())).toList();
+    return () -> {
+      try {
+        storage().load(planned, Spaces.ITEMS, fresh, defaultDeadline());
+        return true;
+      } catch (StaleRevisionException | TransientException | OutcomeUnknownException e) {
+        return false;
       }
-    }
+    };
   }
 
-  private List<Entry> read(List<ReadKey> some) {
-    List<ReadKey> all = new ArrayList<>(some);
-    all.add(new ReadKey(tables.get(0).id(), Spaces.ITEMS, ALTERNATING));
-    return Stages.await(
-        storage().read(tables.stream().map(StoredTable::at).toList(), all, true, Model.deadline()));
+  private Expectation currentVersion(EntryKey key) {
+    return Expectation.unchanged(read(model.table(id).at(), Spaces.ITEMS, key));
   }
 
-  /** Commits batches while each reader, given its number, repeats a read and checks it. */
-  private void observe(int rounds, String id, IntFunction<List<Entry>> read) throws Exception {
-    write(false);
-    try (Observers readers =
-        new Observers(
-            work(), READERS, Pauses.PREEMPTED, reader -> requireOneBatch(id, read.apply(reader)))) {
-      repeat(rounds, round -> readers.write(() -> write(round % 2 == 0)));
-    }
+  private Population population(Shape shape) {
+    return new Population(shape, backendUnderTest(), storage().limits(), random);
   }
 
-  /** Rewrites all keys, and puts the alternating entry if it is to be present or deletes it. */
-  private void write(boolean present) {
-    Bytes value = text("" + present);
-    List<Change> changes = new ArrayList<>();
-    keys.forEach(
-        at -> changes.add(Change.put(at.table(), at.space(), at.key(), Expectation.any(), value)));
-    Change.Kind kind = present ? Change.Kind.PUT : Change.Kind.DELETE;
-    changes.add(
-        new Change(
-            tables.get(0).id(),
-            keys.get(0).space(),
-            ALTERNATING,
-            Expectation.any(),
-            kind,
-            present ? value : null,
-            false));
-    Batch batch =
-        new Batch(WriteId.fresh(), tables.stream().map(StoredTable::at).toList(), changes);
-    CommitOutcome outcome = Commits.commit(storage(), batch, Model.deadline());
-    require(
-        "DDB-4/applied",
-        "a batch without expectations is applied",
-        outcome instanceof CommitOutcome.Applied,
-        () -> outcome);
+  private static List<ReadKey> addresses(
+      Population population, TableId table, int space, int count) {
+    return Population.sample(population.keys(), count).stream()
+        .map(key -> new ReadKey(table, space, key))
+        .toList();
   }
 
-  private static void requireOneBatch(String id, List<Entry> read) {
-    List<Entry> entries = read.stream().filter(Objects::nonNull).toList();
-    long batches = entries.stream().map(Entry::writeId).distinct().count();
-    require(
-        id,
-        "all entries are from one batch",
-        batches <= 1,
-        () -> "entries of " + batches + " batches");
-    // A read of only keys returns empty values, which tell nothing about the alternating entry.
-    boolean present = entries.stream().anyMatch(entry -> entry.key().equals(ALTERNATING));
-    require(
-        id,
-        "a batch's puts and deletes appear together",
-        entries.stream()
-            .allMatch(entry -> List.of("", "" + present).contains(entry.value().utf8())),
-        () -> "an entry that the batch " + (present ? "deleted is present" : "put is absent"));
+  private boolean declares(Weakening weakening) {
+    return backendUnderTest().weakenings().contains(weakening);
   }
 }

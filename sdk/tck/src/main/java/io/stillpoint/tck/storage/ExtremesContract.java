@@ -4,6 +4,7 @@ import static io.stillpoint.tck.harness.ContractAssertions.require;
 import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
 import static io.stillpoint.tck.harness.ContractAssertions.requireSameList;
 import static io.stillpoint.tck.harness.ContractAssertions.violation;
+import static io.stillpoint.tck.model.CheckedReads.EVERYTHING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,7 +15,6 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Fetch;
@@ -41,22 +41,21 @@ import io.stillpoint.tck.harness.Contracts;
 import io.stillpoint.tck.harness.Facts;
 import io.stillpoint.tck.harness.LargeEntries;
 import io.stillpoint.tck.harness.Model;
+import io.stillpoint.tck.model.Boundaries;
+import io.stillpoint.tck.model.CheckedReads;
 import io.stillpoint.tck.snapshot.Drain;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,17 +70,18 @@ public abstract class ExtremesContract extends ContractTest {
   private static final int LARGE_SPACE = 105_000;
   private static final int MAX_SEGMENTS = 1_000_000;
   private static final int INDEX = Spaces.FIRST_INDEX;
-  private static final KeyRange EVERYTHING = new KeyRange.OfSpace(null, null);
 
   /** The item size in every header, so that the size of a large space overflows 32 bits. */
   private static final int ITEM_SIZE = 400_000;
 
   private final Model model = new Model(this::storage);
   private final TableId id = TableId.random();
+  private CheckedReads reads;
 
   @BeforeEach
   void createTable() {
     model.create(id, "Extremes", 1);
+    reads = new CheckedReads(model, this::storage, backendUnderTest().partitionOrder());
   }
 
   /** The checks share one test, because loading the entries takes longest. */
@@ -99,15 +99,16 @@ public abstract class ExtremesContract extends ContractTest {
 
     for (int space : List.of(Spaces.ITEMS, INDEX)) {
       List<Entry> all = inScanOrder(space);
-      requirePages(space, all, EVERYTHING, Integer.MAX_VALUE);
-      requirePages(space, all, new KeyRange.OfPartition(wide, SortRange.ALL, true), 10_001);
+      reads.pages(id, space, EVERYTHING, Integer.MAX_VALUE);
+      reads.pages(id, space, new KeyRange.OfPartition(wide, SortRange.ALL, true), 10_001);
       // To fill these pages, a backend without a segment index must pass over almost everything.
       Bytes last = all.get(all.size() - 1).key().partition();
-      requireSegment(space, all, segmentOf(last, MAX_SEGMENTS));
-      requireSegment(space, all, segmentOf(last, 4));
+      reads.pages(
+          id, space, new KeyRange.OfSpace(null, Boundaries.segmentOf(last, MAX_SEGMENTS)), 10_001);
+      reads.pages(id, space, new KeyRange.OfSpace(null, Boundaries.segmentOf(last, 4)), 10_001);
       requireSize(space, all);
     }
-    requireReadByKey(inScanOrder(Spaces.ITEMS));
+
     if (backendUnderTest().snapshotBehavior().supported()) {
       try (TableSnapshot snapshot =
           snapshotEngine().openTableSnapshot(ACCOUNT, "Extremes", defaultDeadline())) {
@@ -157,26 +158,10 @@ public abstract class ExtremesContract extends ContractTest {
     return Math.abs(actual - expected) <= expected / 2;
   }
 
-  /** Reads up to 2,100 keys in one call, against their order. */
-  private void requireReadByKey(List<Entry> all) {
-    List<Entry> wanted = new ArrayList<>(all.subList(0, Math.min(2_100, all.size() / 5)));
-    Collections.reverse(wanted);
-    List<ReadKey> keys =
-        wanted.stream().map(entry -> new ReadKey(id, Spaces.ITEMS, entry.key())).toList();
-    List<TableRevision> planned = List.of(revision());
-    for (CompletionStage<List<@Nullable Entry>> read :
-        List.of(
-            storage().read(planned, keys, true, defaultDeadline()),
-            storage().readEach(planned, keys, true, defaultDeadline()))) {
-      requireSameList(
-          "DDB-3/many-keys", "a read returns one entry per key", wanted, Stages.await(read));
-    }
-  }
-
   /** Deletes the start of a partition, which a database may then have to step over. */
   private void requirePageBehindDeletedEntries(Bytes partition) {
     KeyRange range = new KeyRange.OfPartition(partition, SortRange.ALL, false);
-    List<Entry> entries = within(inScanOrder(Spaces.ITEMS), range);
+    List<Entry> entries = reads.expected(id, Spaces.ITEMS, range);
     int deleted = Math.min(entries.size() - 1, 12_000);
     int batchSize = storage().limits().maxBatchEntries();
     for (int from = 0; from < deleted; from += batchSize) {
@@ -193,7 +178,7 @@ public abstract class ExtremesContract extends ContractTest {
   }
 
   @Test
-  void acceptsExtremePageLimitsAndSegments() {
+  void acceptsExtremePageLimits() {
     model.load(id, Spaces.ITEMS, entries(0, 24, i -> key("p" + i / 2, "" + i)));
     List<Entry> all = inScanOrder(Spaces.ITEMS);
     for (int maxEntries : List.of(1 << 15, 1 << 16, Integer.MAX_VALUE)) {
@@ -205,35 +190,6 @@ public abstract class ExtremesContract extends ContractTest {
             page(Spaces.ITEMS, EVERYTHING, maxEntries, maxBytes).entries());
       }
     }
-    for (int total : List.of(255, 257, 65_537, MAX_SEGMENTS)) {
-      Set<KeyRange.Segment> segments = new HashSet<>();
-      all.forEach(entry -> segments.add(segmentOf(entry.key().partition(), total)));
-      segments.add(new KeyRange.Segment(0, total));
-      segments.add(new KeyRange.Segment(total - 1, total));
-      segments.forEach(segment -> requireSegment(Spaces.ITEMS, all, segment));
-    }
-  }
-
-  /** A batch that a backend checks or writes in chunks must still act as one. */
-  @Test
-  @Tag("DDB-4")
-  void evaluatesEveryChangeOfLargestBatch() {
-    int size =
-        Math.min(storage().limits().maxBatchEntries(), backendUnderTest().repetitions(6_000));
-    List<Entry> old = entries(0, size, i -> key(text("p"), i));
-    model.load(id, Spaces.ITEMS, old);
-    // The model checks the outcomes: one mismatch at the very end, then all, then all old entries.
-    for (int matching : List.of(size - 1, 0, size)) {
-      List<Change> changes = new ArrayList<>();
-      for (Entry entry : old) {
-        Expectation expectation =
-            changes.size() < matching ? Expectation.unchanged(entry) : Expectation.absent();
-        Bytes value = Model.value(entry.key(), text("new"));
-        changes.add(Change.put(id, Spaces.ITEMS, entry.key(), expectation, value).wantingOld());
-      }
-      model.commit(changes);
-    }
-    requirePages(Spaces.ITEMS, inScanOrder(Spaces.ITEMS), EVERYTHING, Integer.MAX_VALUE);
   }
 
   /** Random bytes do not compress, and an item's JSON can reach 4 MB. */
@@ -247,10 +203,9 @@ public abstract class ExtremesContract extends ContractTest {
     model.load(id, Spaces.ITEMS, List.of(new Entry(loaded, WriteId.fresh(), value)));
     model.commit(List.of(Change.put(id, Spaces.ITEMS, committed, Expectation.absent(), value)));
 
-    List<Entry> all = inScanOrder(Spaces.ITEMS);
-    requirePages(Spaces.ITEMS, all, EVERYTHING, 1);
-    requirePages(
-        Spaces.ITEMS, all, new KeyRange.OfPartition(loaded.partition(), SortRange.ALL, true), 1);
+    reads.pages(id, Spaces.ITEMS, EVERYTHING, 1);
+    reads.pages(
+        id, Spaces.ITEMS, new KeyRange.OfPartition(loaded.partition(), SortRange.ALL, true), 1);
     model.commit(List.of(Change.delete(id, Spaces.ITEMS, loaded, Expectation.any()).wantingOld()));
   }
 
@@ -392,41 +347,6 @@ public abstract class ExtremesContract extends ContractTest {
     boolean unused = storage.delete(at, deadline).isPresent();
   }
 
-  private void requireSegment(int space, List<Entry> all, KeyRange.Segment segment) {
-    KeyRange range = new KeyRange.OfSpace(null, segment);
-    requireSameList(
-        "DDB-3/whole-segment",
-        "the pages of " + segment + " cover its part of " + all.size() + " entries",
-        within(all, range),
-        readPages(space, range, 10_001));
-  }
-
-  private void requirePages(int space, List<Entry> all, KeyRange range, int maxEntries) {
-    requireSameList(
-        "DDB-3/whole-range",
-        "pages of up to " + maxEntries + " entries cover their range",
-        within(all, range),
-        readPages(space, range, maxEntries));
-  }
-
-  /** Reads a scan, or a partition backward, to its end. */
-  private List<Entry> readPages(int space, KeyRange range, int maxEntries) {
-    List<Entry> entries = new ArrayList<>();
-    Page page = page(space, range, maxEntries, Long.MAX_VALUE);
-    entries.addAll(page.entries());
-    // The size ends the loop for a backend that repeats a page.
-    while (page.more() && !page.entries().isEmpty() && entries.size() <= LARGE_SPACE) {
-      EntryKey last = entries.get(entries.size() - 1).key();
-      KeyRange rest =
-          range instanceof KeyRange.OfPartition part
-              ? new KeyRange.OfPartition(part.partition(), part.sorts().before(last.sort()), true)
-              : new KeyRange.OfSpace(last.next(), range.segment());
-      page = page(space, rest, maxEntries, Long.MAX_VALUE);
-      entries.addAll(page.entries());
-    }
-    return entries;
-  }
-
   private Page page(int space, KeyRange range, int maxEntries, long maxBytes) {
     RangeRequest request =
         new RangeRequest(revision(), space, range, maxEntries, maxBytes, Fetch.VALUES, true);
@@ -437,33 +357,8 @@ public abstract class ExtremesContract extends ContractTest {
     }
   }
 
-  /** Selects a whole partition or a segment from entries in scan order. */
-  private static List<Entry> within(List<Entry> all, KeyRange range) {
-    List<Entry> entries = new ArrayList<>(all);
-    KeyRange.Segment segment = range.segment();
-    if (range instanceof KeyRange.OfPartition part) {
-      entries.removeIf(entry -> !entry.key().partition().equals(part.partition()));
-    } else if (segment != null) {
-      entries.removeIf(entry -> !segment.contains(EntryHeader.read(entry.value()).hash()));
-    }
-    if (range.backwards()) {
-      Collections.reverse(entries);
-    }
-    return entries;
-  }
-
   private List<Entry> inScanOrder(int space) {
-    // The sort is stable, so each partition stays in the order of its sort keys.
-    return model.space(id, space).values().stream()
-        .sorted(
-            Comparator.comparing(
-                entry -> entry.key().partition(), backendUnderTest().partitionOrder()))
-        .toList();
-  }
-
-  private static KeyRange.Segment segmentOf(Bytes partition, int total) {
-    long hash = Integer.toUnsignedLong(EntryHeader.segmentHash(partition));
-    return new KeyRange.Segment((int) ((hash * total) >>> 32), total);
+    return reads.expected(id, space, EVERYTHING);
   }
 
   private static List<Entry> entries(int from, int to, IntFunction<EntryKey> keys) {

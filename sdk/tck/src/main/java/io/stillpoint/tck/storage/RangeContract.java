@@ -1,376 +1,315 @@
 package io.stillpoint.tck.storage;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
+import static io.stillpoint.tck.harness.ContractAssertions.requireSameList;
+import static io.stillpoint.tck.harness.ContractAssertions.requireThrows;
+import static io.stillpoint.tck.model.CheckedReads.EVERYTHING;
 
+import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Change;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
-import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.Spaces;
-import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.format.entry.ItemEntry;
-import io.stillpoint.support.concurrent.Lookups;
-import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.ContractTest;
+import io.stillpoint.tck.harness.Contracts;
+import io.stillpoint.tck.harness.Facts;
 import io.stillpoint.tck.harness.LargeEntries;
-import java.io.IOException;
+import io.stillpoint.tck.harness.Model;
+import io.stillpoint.tck.model.Boundaries;
+import io.stillpoint.tck.model.CheckedReads;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
-import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Verifies range reads, bulk loads and size measurement against a sorted map of the same random
- * entries.
+ * Verifies range reads and loads at exact boundaries: of key ranges, segments, page limits and the
+ * usual sizes of chunks. {@link ModelContract} combines pages with writes.
  */
 @Tag("DDB-3")
 public abstract class RangeContract extends ContractTest {
-  private static final int[] OCTETS = {0x00, 0x01, 0x61, 0x7F, 0x80, 0xFE, 0xFF};
+  private static final List<Integer> SPACES = List.of(Spaces.ITEMS, Spaces.FIRST_INDEX);
+  private static final List<Integer> SEGMENT_TOTALS =
+      List.of(
+          1, 2, 3, 4, 5, 7, 8, 10, 100, 255, 256, 257, 1_000, 4_096, 65_536, 65_537, 100_000,
+          524_288, 999_983, 999_999, 1_000_000);
+  private static final Bytes PARTITION = text("p");
+  private static final KeyRange FORWARD = new KeyRange.OfPartition(PARTITION, SortRange.ALL, false);
+  private static final KeyRange BACKWARD = new KeyRange.OfPartition(PARTITION, SortRange.ALL, true);
+  private static final List<KeyRange> RANGES =
+      List.of(
+          FORWARD,
+          BACKWARD,
+          EVERYTHING,
+          new KeyRange.OfSpace(null, Boundaries.segmentOf(PARTITION, 7)));
 
-  /** Enough entries to trigger a backend's bulk load path. */
-  private static final int BULK_LOAD_SIZE = 1_500;
-
-  private final long seed = Long.getLong("stillpoint.seed", System.nanoTime());
-  private final Random random = new Random(seed);
-  private TreeMap<EntryKey, Entry> model;
-  private StoredTable table;
+  private final Model model = new Model(this::storage);
+  private final TableId id = TableId.random();
+  private CheckedReads reads;
 
   @BeforeEach
-  void fillTable() {
-    model =
-        new TreeMap<>(
-            Comparator.comparing(EntryKey::partition, backendUnderTest().partitionOrder())
-                .thenComparing(EntryKey::sort));
-    table = createTable("Ranges");
-    WriteId id = WriteId.fresh();
-    for (int i = 0; i < 400; i++) {
-      EntryKey key = new EntryKey(randomBytes(1), randomBytes(0));
-      Bytes json = Bytes.wrap(new byte[random.nextInt(60)]);
-      model.put(key, new Entry(key, id, ItemEntry.value(key, json.length() + 7, json)));
-    }
-    List<Entry> shuffled = new ArrayList<>(model.values());
-    Collections.shuffle(shuffled, random);
-    storage().load(table.at(), Spaces.ITEMS, shuffled, defaultDeadline());
+  void createTable() {
+    model.create(id, "Ranges", 1);
+    reads = new CheckedReads(model, this::storage, backendUnderTest().partitionOrder());
   }
 
-  private Bytes randomBytes(int minLength) {
-    byte[] bytes = new byte[minLength + random.nextInt(3)];
-    for (int i = 0; i < bytes.length; i++) {
-      bytes[i] = (byte) OCTETS[random.nextInt(OCTETS.length)];
-    }
-    return Bytes.wrap(bytes);
-  }
-
-  private String withSeed(Object subject) {
-    return subject + "; replay with -Dstillpoint.seed=" + seed;
-  }
-
-  private Page range(KeyRange range, int maxEntries, long maxBytes, Fetch fetch) {
-    return Stages.await(
-        storage()
-            .range(
-                new RangeRequest(
-                    table.at(), Spaces.ITEMS, range, maxEntries, maxBytes, fetch, true),
-                defaultDeadline()));
-  }
-
-  private Page range(KeyRange range, int maxEntries) {
-    return range(range, maxEntries, 1 << 20, Fetch.VALUES);
-  }
-
-  private List<Entry> expected(KeyRange.OfPartition range) {
-    List<Entry> entries = new ArrayList<>();
-    for (Entry entry : model.values()) {
-      if (entry.key().partition().equals(range.partition())
-          && range.sorts().contains(entry.key().sort())) {
-        entries.add(entry);
-      }
-    }
-    if (range.backwards()) {
-      Collections.reverse(entries);
-    }
-    return entries;
-  }
-
+  /** The bounds are stored keys, absent keys, their prefixes and their successors. */
   @Test
-  void honorsBoundsWithinPartition() {
-    for (int i = 0; i < 600; i++) {
-      Bytes partition =
-          random.nextInt(8) == 0 ? randomBytes(1) : model.ceilingKey(anyKey()).partition();
-      SortRange sorts = new SortRange(randomBytes(0), random.nextBoolean() ? null : randomBytes(0));
-      KeyRange.OfPartition range = new KeyRange.OfPartition(partition, sorts, random.nextBoolean());
-      List<Entry> expected = expected(range);
-      int limit = 1 + random.nextInt(6);
-      Page page = range(range, limit);
-      assertEquals(
-          expected.subList(0, Math.min(limit, expected.size())),
-          page.entries(),
-          withSeed(
-              "[DDB-3/range] a range includes its lower bound and excludes its upper bound: "
-                  + range));
-      if (expected.size() > limit) {
-        assertTrue(page.more(), () -> withSeed("[DDB-3/range] more entries follow " + range));
-      } else if (expected.size() < limit) {
-        assertFalse(page.more(), () -> withSeed("[DDB-3/range] no more entries follow " + range));
-      }
-    }
-  }
+  void honorsEveryPairOfBounds() {
+    List<Bytes> bounds = Boundaries.byteStrings(13);
+    List<Bytes> partitions = bounds.subList(1, bounds.size());
+    List<Bytes> sorts = new ArrayList<>(Boundaries.byteStrings(64));
+    // No sort key is greater, so no sentinel can stand for the end of a partition.
+    sorts.add(Bytes.wrap(HexFormat.of().parseHex("ff".repeat(1024))));
+    sorts.removeAll(List.of(bounds.get(3), bounds.get(7)));
+    load(
+        partitions.stream()
+            .filter(sorts::contains)
+            .flatMap(partition -> sorts.stream().map(sort -> new EntryKey(partition, sort))));
 
-  private EntryKey anyKey() {
-    EntryKey key = new EntryKey(randomBytes(1), randomBytes(0));
-    return model.ceilingKey(key) == null ? model.firstKey() : key;
-  }
-
-  @Test
-  void coversSpaceWithPages() {
-    for (int limit : new int[] {1, 3, 7, 399, 400, 1000}) {
-      assertEquals(
-          new ArrayList<>(model.values()),
-          scan(null, limit),
-          withSeed("[DDB-3/pages] pages of at most " + limit + " entries cover the space"));
-    }
-  }
-
-  @Test
-  void startsScanAtGivenKey() {
-    for (int i = 0; i < 100; i++) {
-      EntryKey from = new EntryKey(randomBytes(1), randomBytes(0));
-      List<Entry> expected = new ArrayList<>(model.tailMap(from, true).values());
-      assertEquals(
-          expected.subList(0, Math.min(5, expected.size())),
-          range(new KeyRange.OfSpace(from, null), 5).entries(),
-          withSeed(from));
-    }
-  }
-
-  @Test
-  void splitsSpaceIntoDisjointSegments() {
-    for (int total : new int[] {1, 2, 3, 10}) {
-      Set<Entry> seen = new HashSet<>();
-      for (int number = 0; number < total; number++) {
-        KeyRange.Segment segment = new KeyRange.Segment(number, total);
-        for (Entry entry : scan(segment, 5)) {
-          assertTrue(
-              segment.contains(EntryHeader.segmentHash(entry.key().partition())),
-              () -> withSeed(segment));
-          assertTrue(seen.add(entry), () -> withSeed("an entry in two segments"));
+    for (int space : SPACES) {
+      for (Bytes from : bounds) {
+        for (Bytes to : bounds) {
+          // Items are read in partition 00, and index entries in ff.
+          query(space, partitions.get(SPACES.indexOf(space)), new SortRange(from, to));
         }
       }
-      assertEquals(new HashSet<>(model.values()), seen, withSeed(total));
     }
-  }
-
-  /** A backend may start to keep an index for segments, which must follow later writes. */
-  @Test
-  void keepsSegmentsInScanOrderAcrossWritesAndRestart() throws IOException {
-    assertSegmentsMatchModel(5);
-    List<Change> changes = new ArrayList<>();
-    List<Entry> loaded = new ArrayList<>();
-    List<EntryKey> old = List.copyOf(model.keySet());
-    for (EntryKey key : old.subList(0, 20)) {
-      model.remove(key);
-      changes.add(Change.delete(table.id(), Spaces.ITEMS, key, Expectation.any()));
-    }
-    for (int i = 0; i < 40; i++) {
-      EntryKey key = i % 4 == 0 ? old.get(20 + i) : key("new" + i, "");
-      Entry entry = new Entry(key, WriteId.fresh(), ItemEntry.value(key, 9, text("changed")));
-      model.put(key, entry);
-      if (i < 20) {
-        loaded.add(entry);
-      } else {
-        changes.add(Change.put(table.id(), Spaces.ITEMS, key, Expectation.any(), entry.value()));
+    for (Bytes partition : partitions) {
+      for (Bytes from :
+          List.of(
+              Bytes.EMPTY,
+              bounds.get(1),
+              bounds.get(2),
+              bounds.get(3),
+              Collections.max(sorts).next())) {
+        query(Spaces.ITEMS, partition, new SortRange(from, null));
+        reads.page(id, Spaces.ITEMS, new KeyRange.OfSpace(new EntryKey(partition, from), null), 3);
       }
     }
-    storage().load(table.at(), Spaces.ITEMS, loaded, defaultDeadline());
-    table =
-        storage()
-            .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
-    apply(table.at(), changes.toArray(Change[]::new));
-    assertSegmentsMatchModel(7);
-    if (isDurable()) {
-      reopen();
-    }
-    assertSegmentsMatchModel(5);
   }
 
-  private void assertSegmentsMatchModel(int total) {
-    for (int number = 0; number < total; number++) {
-      KeyRange.Segment segment = new KeyRange.Segment(number, total);
-      assertEquals(
-          model.keySet().stream().filter(segment::contains).toList(),
-          scan(segment, 40).stream().map(Entry::key).toList(),
-          () -> withSeed("[DDB-3/segment-order] " + segment));
+  private void query(int space, Bytes partition, SortRange sorts) {
+    for (boolean backwards : List.of(false, true)) {
+      reads.page(id, space, new KeyRange.OfPartition(partition, sorts, backwards), 100);
     }
   }
 
-  private List<Entry> scan(KeyRange.@Nullable Segment segment, int limit) {
+  /** A backend may index segments at the first scan, so the keys are written again after it. */
+  @Test
+  void putsKeyOnBoundaryInOneSegment() {
+    List<Boundaries.Edge> edges = Boundaries.segmentEdges(SEGMENT_TOTALS);
+    List<Bytes> partitions = edges.stream().map(Boundaries.Edge::partition).distinct().toList();
+    load(partitions.stream().map(partition -> new EntryKey(partition, Bytes.EMPTY)));
+    SPACES.forEach(
+        space ->
+            reads.pages(id, space, new KeyRange.OfSpace(null, new KeyRange.Segment(0, 16)), 1));
+    commit(
+        partitions.stream()
+            .map(partition -> entry(new EntryKey(partition, text("later")), 1))
+            .toList());
+
+    edges.stream()
+        .flatMap(edge -> Stream.of(edge.segment(), edge.neighbor()))
+        .distinct()
+        .forEach(
+            segment ->
+                SPACES.forEach(
+                    space -> reads.pages(id, space, new KeyRange.OfSpace(null, segment), 50)));
+  }
+
+  @Test
+  void endsPageExactlyAtByteLimit() {
+    load(numbered(4));
+    for (KeyRange range : RANGES) {
+      List<Entry> all = reads.expected(id, Spaces.ITEMS, range);
+      for (Fetch fetch : Fetch.values()) {
+        for (int count : List.of(1, 3, 4)) {
+          long exact = CheckedReads.bytes(all.subList(0, count), fetch);
+          for (long maxBytes = exact - 1; maxBytes <= exact + 1; maxBytes++) {
+            reads.page(
+                new RangeRequest(revision(), Spaces.ITEMS, range, 10, maxBytes, fetch, true));
+          }
+        }
+      }
+    }
+  }
+
+  /** A batch, a load, a read, a page and a range each have exactly as many entries as a chunk. */
+  @Test
+  void handlesCountsAroundChunkSizes() {
+    for (int count :
+        Boundaries.sizes(backendUnderTest().repetitions(Contracts.isBusy() ? 129 : 2049))) {
+      List<ReadKey> keys = numbered(count).map(key -> new ReadKey(id, Spaces.ITEMS, key)).toList();
+      model.load(id, Spaces.ITEMS, numbered(count).map(key -> entry(key, 1)).toList());
+      reads.keys(keys);
+      commit(numbered(count).map(key -> entry(key, 2)).toList());
+      for (KeyRange range : RANGES) {
+        reads.pages(id, Spaces.ITEMS, range, count);
+        reads.pages(id, Spaces.ITEMS, range, Math.max(1, count - 1));
+      }
+    }
+  }
+
+  /** Each key is a prefix of the longer ones. A backend may store the write ID with the value. */
+  @Test
+  void handlesLengthsAroundChunkSizes() {
+    Bytes stem = LargeEntries.value(0, 2048);
     List<Entry> entries = new ArrayList<>();
-    EntryKey from = null;
-    while (true) {
-      Page page = range(new KeyRange.OfSpace(from, segment), limit);
-      assertTrue(
-          page.entries().size() <= limit,
-          "[DDB-3/page-entries] a page has at most maxEntries entries");
-      entries.addAll(page.entries());
-      if (!page.more()) {
-        return entries;
-      }
-      assertFalse(page.entries().isEmpty(), "a page with more=true is not empty");
-      from = page.entries().get(page.entries().size() - 1).key().next();
+    Boundaries.sizes(2048)
+        .forEach(length -> entries.add(entry(new EntryKey(stem.slice(0, length), Bytes.EMPTY), 1)));
+    Boundaries.sizes(1024)
+        .forEach(length -> entries.add(entry(new EntryKey(PARTITION, stem.slice(0, length)), 1)));
+    Boundaries.sizes((1 << (Contracts.isBusy() ? 16 : 20)) + 1).stream()
+        .flatMap(length -> Stream.of(length, length - WriteId.LENGTH))
+        .filter(length -> length >= EntryHeader.LENGTH)
+        .distinct()
+        .forEach(
+            length -> entries.add(entry(key("p", "value" + length), length - EntryHeader.LENGTH)));
+    List<Runnable> writes =
+        List.of(() -> commit(entries), () -> model.load(id, Spaces.ITEMS, entries));
+    for (Runnable write : writes) {
+      write.run();
+      reads.keys(
+          entries.stream().map(entry -> new ReadKey(id, Spaces.ITEMS, entry.key())).toList());
+      reads.pages(id, Spaces.ITEMS, EVERYTHING, 7);
+      reads.pages(id, Spaces.ITEMS, BACKWARD, 7);
     }
   }
 
+  /** A backend in token order may spread these spaces differently from the items. */
   @Test
-  void endsPageAtByteLimit() {
-    List<Entry> all = new ArrayList<>(model.values());
-    for (long maxBytes : new long[] {1, 50, 200, 2000}) {
-      Page page = range(new KeyRange.OfSpace(null, null), 1000, maxBytes, Fetch.VALUES);
-      int entries = 0;
-      long bytes = 0;
-      while (entries < all.size() && bytes < maxBytes) {
-        Entry entry = all.get(entries++);
-        bytes +=
-            (long) entry.value().length()
-                + entry.key().partition().length()
-                + entry.key().sort().length();
+  void coversOtherSpacesWithPages() {
+    List<Bytes> parts = Boundaries.byteStrings(7);
+    List<Entry> entries =
+        parts.stream()
+            .skip(1)
+            .flatMap(partition -> parts.stream().map(sort -> new EntryKey(partition, sort)))
+            .sorted()
+            .map(key -> new Entry(key, WriteId.fresh(), key.sort()))
+            .toList();
+    for (int space : List.of(Spaces.TOKENS, Spaces.WATERMARKS, Spaces.STREAM)) {
+      model.load(id, space, entries);
+      requireSameList(
+          "DDB-3/pages",
+          "the pages of space " + space + " return each entry once",
+          entries,
+          Facts.scan(storage(), revision(), space, 5).stream()
+              .sorted(Comparator.comparing(Entry::key))
+              .toList());
+      if (CheckedReads.isKeyOrder(backendUnderTest().partitionOrder())) {
+        // These values are shorter than a header.
+        reads.page(new RangeRequest(revision(), space, EVERYTHING, 100, 50, Fetch.HEADERS, true));
       }
-      assertEquals(
-          all.subList(0, entries),
-          page.entries(),
-          withSeed("[DDB-3/page-bytes] a page ends after the entry that reaches " + maxBytes));
-      assertEquals(entries < all.size(), page.more(), withSeed(maxBytes + " bytes"));
     }
   }
 
   @Test
   void readsMoreThanOneDatabaseResponse() {
-    table = createTable("Large");
-    List<Entry> loaded = LargeEntries.load(storage(), table.at());
-    LargeEntries.requireAll(
-        "DDB-3/short-page",
-        "a page ends only at the request's limits or the end of the range",
-        loaded,
-        range(new KeyRange.OfSpace(null, null), 1000, 32 << 20, Fetch.VALUES).entries());
-    List<ReadKey> keys =
-        loaded.stream().map(entry -> new ReadKey(table.id(), Spaces.ITEMS, entry.key())).toList();
-    List<Entry> read =
-        Stages.await(
-            storage().read(List.of(table.at()), keys, true, Deadline.after(LargeEntries.TIMEOUT)));
-    LargeEntries.requireAll(
-        "DDB-3/short-read",
-        "a read by key finds every entry",
-        loaded,
-        read.stream().filter(Objects::nonNull).toList());
-  }
-
-  @Test
-  void truncatesValuesByFetchMode() {
-    KeyRange all = new KeyRange.OfSpace(null, null);
-    for (Entry entry : range(all, 1000, 1 << 20, Fetch.KEYS).entries()) {
-      assertEquals(Bytes.EMPTY, entry.value());
-      assertEquals(Lookups.require(model, entry.key()).writeId(), entry.writeId());
-    }
-    List<Entry> headers = range(all, 1000, 1 << 20, Fetch.HEADERS).entries();
-    assertEquals(model.size(), headers.size());
-    for (Entry entry : headers) {
-      assertEquals(
-          Lookups.require(model, entry.key()).value().slice(0, EntryHeader.LENGTH), entry.value());
-    }
-  }
-
-  @Test
-  void returnsEmptyPageForEmptyRange() {
-    KeyRange nothing =
-        new KeyRange.OfPartition(Bytes.utf8("no such partition"), SortRange.ALL, false);
-    assertEquals(new Page(List.of(), false), range(nothing, 10));
+    List<Entry> loaded = LargeEntries.load(storage(), revision());
+    loaded.forEach(entry -> model.space(id, Spaces.ITEMS).put(entry.key(), entry));
+    reads.pages(id, Spaces.ITEMS, EVERYTHING, 1000);
+    reads.keys(loaded.stream().map(entry -> new ReadKey(id, Spaces.ITEMS, entry.key())).toList());
   }
 
   @Test
   void rejectsRangeWithStaleRevision() {
-    StoredTable altered =
-        storage()
-            .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
+    TableRevision old = revision();
+    model.alter(id, text("v2"), Set.of());
     StaleRevisionException thrown =
-        assertThrows(
+        requireThrows(
+            "DDB-3/fence",
+            "a range read with an old revision is rejected",
             StaleRevisionException.class,
-            () -> range(new KeyRange.OfSpace(null, null), 10),
-            "[DDB-3/fence] a range read with an old revision is rejected");
-    assertEquals(
-        altered.revision(),
-        thrown.currentRevision(),
-        "[DDB-3/fence] the error reports the current revision");
-  }
-
-  @Test
-  void includesAcknowledgedWriteInRange() {
-    EntryKey key = key("new", "");
-    apply(table.at(), Change.put(table.id(), Spaces.ITEMS, key, Expectation.absent(), text("x")));
-    KeyRange range = new KeyRange.OfPartition(key.partition(), SortRange.ALL, true);
-    assertEquals(1, range(range, 10).entries().size());
+            () -> Facts.scan(storage(), old, Spaces.ITEMS));
+    requireEqual(
+        "DDB-3/fence",
+        "the error reports the current revision",
+        revision().revision(),
+        thrown.currentRevision());
   }
 
   @Test
   void measureCountsEntriesAndTheirSizes() {
-    long bytes = model.values().stream().mapToLong(e -> EntryHeader.read(e.value()).size()).sum();
-    assertEquals(
-        new SpaceSize(model.size(), bytes),
-        storage().measure(table.at(), Spaces.ITEMS, defaultDeadline()),
-        withSeed("measure"));
-    assertEquals(
-        new SpaceSize(0, 0), storage().measure(table.at(), Spaces.TOKENS, defaultDeadline()));
+    load(IntStream.range(0, 300).mapToObj(i -> key("p" + i / 3, "" + i)));
+    for (int space : List.of(Spaces.ITEMS, Spaces.TOKENS)) {
+      requireEqual(
+          "DDB-3/size",
+          "the size of a small space is that of its headers",
+          SpaceSize.of(model.space(id, space).values()),
+          storage().measure(revision(), space, defaultDeadline()));
+    }
   }
 
-  @Test
-  void loadReplacesAndKeepsWriteIds() {
-    Entry old = model.firstEntry().getValue();
-    Entry replaced =
-        new Entry(old.key(), WriteId.fresh(), ItemEntry.value(old.key(), 1, text("n")));
-    storage().load(table.at(), Spaces.ITEMS, List.of(replaced), defaultDeadline());
-    assertEquals(replaced, read(table.at(), Spaces.ITEMS, old.key()));
-  }
-
+  /** The entries are enough for a backend's bulk path, and are not in key order. */
   @Test
   void bulkLoadReplacesExistingEntries() {
-    List<Entry> loaded = new ArrayList<>();
-    for (Entry old : model.values()) {
-      loaded.add(new Entry(old.key(), WriteId.fresh(), ItemEntry.value(old.key(), 1, text("n"))));
+    load(numbered(400));
+    model.load(id, Spaces.ITEMS, numbered(1_500).map(key -> entry(key, 2)).toList());
+    requireSameList(
+        "DDB-3/load",
+        "load replaces existing entries and adds new ones",
+        reads.expected(id, Spaces.ITEMS, EVERYTHING),
+        Facts.scan(storage(), revision(), Spaces.ITEMS));
+  }
+
+  private static Stream<EntryKey> numbered(int count) {
+    return IntStream.range(0, count).mapToObj(i -> new EntryKey(PARTITION, text("" + i)));
+  }
+
+  /** The size in the header differs from the length, so that one cannot pass for the other. */
+  private static Entry entry(EntryKey key, int length) {
+    return new Entry(
+        key,
+        WriteId.fresh(),
+        ItemEntry.value(key, length + 7, LargeEntries.value(key.hashCode(), length)));
+  }
+
+  private void load(Stream<EntryKey> keys) {
+    model.loadItems(id, Spaces.FIRST_INDEX, keys.map(key -> entry(key, 5)).toList());
+  }
+
+  /** Puts items in as few batches as the limits allow. */
+  private void commit(List<Entry> items) {
+    List<Change> puts =
+        items.stream()
+            .map(
+                item ->
+                    Change.put(id, Spaces.ITEMS, item.key(), Expectation.any(), item.value())
+                        .wantingOld())
+            .toList();
+    Limits limits = storage().limits();
+    if (puts.size() <= limits.maxBatchEntries()
+        && model.batch(puts).bytes() <= limits.maxBatchBytes()) {
+      model.commit(puts);
+    } else if (puts.size() > 1) {
+      commit(items.subList(0, items.size() / 2));
+      commit(items.subList(items.size() / 2, items.size()));
     }
-    EntryKey first = model.firstKey();
-    while (loaded.size() < BULK_LOAD_SIZE) {
-      EntryKey key =
-          new EntryKey(first.partition(), first.sort().concat(text("new" + loaded.size())));
-      loaded.add(new Entry(key, WriteId.fresh(), ItemEntry.value(key, 1, text("n"))));
-    }
-    loaded.forEach(entry -> model.put(entry.key(), entry));
-    Collections.shuffle(loaded, random);
-    storage().load(table.at(), Spaces.ITEMS, loaded, defaultDeadline());
-    assertEquals(
-        new ArrayList<>(model.values()),
-        range(new KeyRange.OfSpace(null, null), 10_000).entries(),
-        withSeed("[DDB-3/load] load replaces existing entries and adds new ones"));
+  }
+
+  private TableRevision revision() {
+    return model.table(id).at();
   }
 }

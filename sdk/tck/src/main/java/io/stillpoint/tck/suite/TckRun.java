@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestWatcher;
+import org.junit.jupiter.params.ParameterizedTest;
 
 /** Selects the contracts that apply to a backend, and reports the results when all have run. */
 final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback {
@@ -41,7 +42,11 @@ final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback 
       return ConditionEvaluationResult.disabled("not applicable: " + missing.get().absence);
     }
     String name = contract(test) + "#" + test.getRequiredTestMethod().getName();
-    if (!Pattern.compile(System.getProperty("stillpoint.tck.only", "")).matcher(name).find()) {
+    if (test.getRequiredTestMethod().isAnnotationPresent(ParameterizedTest.class)) {
+      name += test.getDisplayName();
+    }
+    String only = test.getConfigurationParameter("stillpoint.tck.only").orElse("");
+    if (!Pattern.compile(only).matcher(name).find()) {
       return omit(test, "tests that stillpoint.tck.only excludes");
     }
     if (run.report().hasFailures()

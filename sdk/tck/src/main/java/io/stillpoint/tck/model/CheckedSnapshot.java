@@ -1,0 +1,97 @@
+package io.stillpoint.tck.model;
+
+import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
+import static io.stillpoint.tck.harness.ContractAssertions.requireSameList;
+
+import io.stillpoint.api.snapshot.EntryCursor;
+import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.tck.harness.Model;
+import io.stillpoint.tck.snapshot.Drain;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** An open snapshot, and what the model held when it was opened. Reads the items last. */
+final class CheckedSnapshot implements AutoCloseable {
+  private final TableSnapshot snapshot;
+  private final StoredTable table;
+  private final boolean anyOrder;
+  private final List<Entry> items;
+  private final List<Entry> read = new ArrayList<>();
+  private int space;
+  private List<Entry> expected;
+  private @Nullable EntryCursor cursor;
+
+  CheckedSnapshot(
+      SnapshotEngine engine, Model model, TableId id, int firstSpace, boolean anyOrder) {
+    this.anyOrder = anyOrder;
+    table = model.table(id);
+    space = firstSpace;
+    expected = List.copyOf(model.space(id, firstSpace).values());
+    items = List.copyOf(model.space(id, Spaces.ITEMS).values());
+    snapshot = engine.openTableSnapshot(table.account(), table.name(), Model.deadline());
+  }
+
+  private EntryCursor cursor() {
+    if (cursor == null) {
+      requireEqual(
+          "CONF-6/model-snapshot",
+          "a snapshot has the record of its open call",
+          table,
+          snapshot.table());
+      if (space == Spaces.ITEMS) {
+        cursor = anyOrder ? snapshot.itemsInAnyOrder() : snapshot.items();
+      } else {
+        cursor = snapshot.entries(space);
+      }
+    }
+    return cursor;
+  }
+
+  void readOne() {
+    Optional.ofNullable(cursor().next()).ifPresent(read::add);
+  }
+
+  /** Finishes the first space, and reads one item. */
+  void advanceToItems() {
+    if (space != Spaces.ITEMS) {
+      finishSpace();
+      space = Spaces.ITEMS;
+      expected = items;
+    }
+    readOne();
+  }
+
+  void finish() {
+    advanceToItems();
+    finishSpace();
+  }
+
+  private void finishSpace() {
+    try (EntryCursor open = cursor()) {
+      read.addAll(Drain.all(open, "space " + space));
+    }
+    if (space != Spaces.ITEMS || anyOrder || !snapshot.keyOrdered()) {
+      read.sort(Comparator.comparing(Entry::key));
+    }
+    requireSameList(
+        "CONF-6/model-snapshot",
+        "a snapshot returns space " + space + " as of its open call",
+        expected,
+        read);
+    read.clear();
+    cursor = null;
+  }
+
+  @Override
+  public void close() {
+    snapshot.close();
+  }
+}
