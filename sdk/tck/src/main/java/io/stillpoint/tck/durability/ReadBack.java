@@ -22,6 +22,7 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.BackendUnderTest;
+import io.stillpoint.tck.harness.Facts;
 import io.stillpoint.tck.harness.Model;
 import io.stillpoint.tck.snapshot.Drain;
 import java.util.ArrayList;
@@ -68,20 +69,32 @@ final class ReadBack {
           Optional.of(table),
           storage.describe(id, Model.deadline()));
       for (int space : table.spaces()) {
-        List<Entry> entries = model.space(id, space).values().stream().sorted(scanOrder).toList();
-        requireKeys(table.at(), space, entries);
-        requireRange(table.at(), space, new KeyRange.OfSpace(null, null), entries);
-        if (space == Spaces.ITEMS || Spaces.isIndex(space)) {
-          requireSegments(table.at(), space, entries);
-        }
-        if (!Spaces.isQueue(space)) {
-          entries.stream()
-              .collect(Collectors.groupingBy(entry -> entry.key().partition()))
-              .values()
-              .forEach(partition -> requirePartition(table.at(), space, partition));
-        }
+        requireSpace(
+            table.at(), space, model.space(id, space).values().stream().sorted(scanOrder).toList());
       }
       requireSnapshot(model, table);
+    }
+  }
+
+  private void requireSpace(TableRevision table, int space, List<Entry> entries) {
+    requireKeys(table, space, entries);
+    boolean hasItems = space == Spaces.ITEMS || Spaces.isIndex(space);
+    if (hasItems) {
+      requireRange(table, space, new KeyRange.OfSpace(null, null), entries);
+      requireSegments(table, space, entries);
+    } else {
+      // A backend in token order may scan these spaces in any fixed order.
+      requireSameList(
+          ID,
+          "a scan of space " + space + " has the same entries",
+          sorted(entries),
+          sorted(Facts.scan(storage, table, space)));
+    }
+    if (hasItems || space == Spaces.STREAM) {
+      entries.stream()
+          .collect(Collectors.groupingBy(entry -> entry.key().partition()))
+          .values()
+          .forEach(partition -> requirePartition(table, space, partition));
     }
   }
 
