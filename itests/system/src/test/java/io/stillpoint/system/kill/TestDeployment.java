@@ -9,6 +9,10 @@ import io.stillpoint.system.dynamics.BundleJar;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -41,10 +45,12 @@ final class TestDeployment implements AutoCloseable {
   private final List<Integer> adminPorts = new ArrayList<>();
   private final Path folder;
   private final HttpServer repository;
+  private final HttpClient probes;
 
   TestDeployment(Path folder) throws Exception {
     this.folder = folder;
     Pem identity = Pem.generate(folder, "localhost", "-1d", 365);
+    probes = HttpClient.newBuilder().sslContext(identity.trustingContext()).build();
     writePrivate("tls.crt", identity.certificate());
     writePrivate("tls.key", identity.key());
     writePrivate("master.key", "m".repeat(64));
@@ -197,6 +203,13 @@ final class TestDeployment implements AutoCloseable {
     Process client = builder.directory(folder.toFile()).redirectErrorStream(true).start();
     String output = new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     return client.waitFor() + "\n" + output;
+  }
+
+  /** Returns whether a server passes the probe {@code live} or {@code ready}. */
+  boolean passes(int server, String probe) throws Exception {
+    URI url = URI.create("https://localhost:" + adminPorts.get(server) + "/health/" + probe);
+    HttpRequest request = HttpRequest.newBuilder(url).timeout(Workloads.TIMEOUT).build();
+    return probes.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
   }
 
   String newOperator(String arguments) throws Exception {
