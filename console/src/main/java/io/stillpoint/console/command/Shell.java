@@ -40,7 +40,7 @@ public final class Shell {
   /** The parser runs before authorization, and its work grows with the square of this number. */
   static final int MAX_REMOTE_ARGUMENTS = 256;
 
-  private static final int MAX_REMOTE_CHARACTERS = 16_384;
+  private static final int MAX_VIEWER_CHARACTERS = 16_384;
 
   /** Inheritable because Gogo may run a command on a thread that it starts itself. */
   private static final InheritableThreadLocal<Invoker> INVOKER = new InheritableThreadLocal<>();
@@ -99,14 +99,7 @@ public final class Shell {
   }
 
   private String parseAndExecute(Invoker invoker, CommandLine parser, String... arguments) {
-    if (invoker.isRemote() && isTooLongForRemote(arguments)) {
-      throw deny(
-          invoker,
-          parser,
-          "",
-          "A remote command may have at most %d arguments, with %d characters in all."
-              .formatted(MAX_REMOTE_ARGUMENTS, MAX_REMOTE_CHARACTERS));
-    }
+    requireWithinLimits(invoker, parser, arguments);
     try {
       rejectFlagValues(parser, arguments);
       parser.registerConverter(Path.class, invoker::resolve);
@@ -137,9 +130,23 @@ public final class Shell {
     }
   }
 
-  private static boolean isTooLongForRemote(String... arguments) {
-    return arguments.length > MAX_REMOTE_ARGUMENTS
-        || Stream.of(arguments).mapToInt(String::length).sum() > MAX_REMOTE_CHARACTERS;
+  private static void requireWithinLimits(
+      Invoker invoker, CommandLine parser, String... arguments) {
+    if (invoker.isRemote() && arguments.length > MAX_REMOTE_ARGUMENTS) {
+      throw deny(
+          invoker,
+          parser,
+          "",
+          "A remote command may have at most " + MAX_REMOTE_ARGUMENTS + " arguments.");
+    }
+    if (!invoker.may(Permission.ADMINISTER)
+        && Stream.of(arguments).mapToInt(String::length).sum() > MAX_VIEWER_CHARACTERS) {
+      throw deny(
+          invoker,
+          parser,
+          "",
+          "A viewer's command may have at most " + MAX_VIEWER_CHARACTERS + " characters.");
+    }
   }
 
   /** Audits a refusal, and returns its error. */

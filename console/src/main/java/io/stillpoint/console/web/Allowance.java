@@ -4,7 +4,7 @@ package io.stillpoint.console.web;
 enum Allowance {
   ANONYMOUS(4 * 1024),
 
-  /** Fits the longest remote command, and a query of the item explorer. */
+  /** Fits a viewer's longest command, and a query of the item explorer. */
   VIEWER(64 * 1024),
 
   /** Fits a part of an upload. */

@@ -182,7 +182,7 @@ class AdminFuzzIT {
   void refusesAndAuditsLongCommandsWithoutParsingThem() {
     for (String arguments : List.of("://".repeat(8_000), "a\0".repeat(300))) {
       String output = run(viewer, "setting:set\0--no-such-option\0" + arguments).body();
-      assertTrue(output.contains("at most 256 arguments"), output);
+      assertTrue(output.contains("command may have at most"), output);
     }
     assertEquals(2, audit.count("action=setting:set, result=denied"));
   }

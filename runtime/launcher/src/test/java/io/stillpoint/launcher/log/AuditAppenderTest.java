@@ -118,6 +118,20 @@ class AuditAppenderTest {
   }
 
   @Test
+  void recordsASignInDuringAnotherOperatorsFlood() throws IOException {
+    run(
+        Map.of(),
+        () -> {
+          for (int i = 0; i < 1_000; i++) {
+            new AuditEvent(new Actor("console", "vic", "for " + i), "sign-in", "", Result.DONE)
+                .record();
+          }
+          new AuditEvent(new Actor("console", "ada", ""), "sign-in", "", Result.DONE).record();
+        });
+    assertTrue(lines().stream().anyMatch(line -> line.matches(".*ada.*sign-in.*done\"}")));
+  }
+
+  @Test
   void escapesAndLimitsValues() throws IOException {
     String hostile = "\"}\n{\\\033[2J" + (char) 0x2028 + "x".repeat(100_000);
     run(Map.of(), () -> new AuditEvent(ADA, "CreateTable", hostile, Result.DONE).record());
