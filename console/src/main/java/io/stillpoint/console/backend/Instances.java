@@ -12,6 +12,7 @@ import io.stillpoint.engine.admin.Backends;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
 import io.stillpoint.plugins.BackendBundles;
+import io.stillpoint.plugins.BundleState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -103,6 +104,9 @@ public final class Instances {
   private static String absenceReason(BackendBundle backend, ConfiguredInstance configured) {
     if (configured.instance().isEmpty()) {
       return configured.file() + " does not name its instance. Add the line instance=NAME.";
+    }
+    if (backend.state() == BundleState.STARTING || backend.state() == BundleState.STOPPING) {
+      return "The bundle is " + backend.state() + ". If that lasts, run health:check.";
     }
     return backend.isActive()
         ? "Configured but not running. Run instance:diag " + configured.instance() + "."

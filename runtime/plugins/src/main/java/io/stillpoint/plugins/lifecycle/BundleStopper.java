@@ -67,9 +67,12 @@ final class BundleStopper {
     }
     if (ending == Ending.INTERRUPTED) {
       throw stuck.add(
-          bundle, "hung while stopping, and may have left its database open", () -> false);
+          bundle,
+          "hung while stopping, and may have left its database open",
+          StuckBundles.NEVER_RELEASED);
     } else if (opening && !ThreadLeakDetector.interruptUntilGone(this::threads)) {
-      throw stuck.add(bundle, "has left a thread that may have its database open", () -> false);
+      throw stuck.add(
+          bundle, "has left a thread that may have its database open", StuckBundles.NEVER_RELEASED);
     }
     return threads();
   }

@@ -136,7 +136,8 @@ final class FrameworkOperations {
     } catch (BundleException e) {
       // The framework rethrows an activator's exception even though the bundle has stopped.
       if (bundle.getState() != Bundle.RESOLVED) {
-        throw stuck.add(bundle, "cannot be stopped (" + reason(e) + ")", () -> false);
+        throw stuck.add(
+            bundle, "cannot be stopped (" + reason(e) + ")", StuckBundles.NEVER_RELEASED);
       }
       LOG.warn("{} stopped, but its activator threw an exception", bundle.getSymbolicName(), e);
     }

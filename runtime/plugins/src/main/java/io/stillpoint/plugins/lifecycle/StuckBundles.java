@@ -17,6 +17,9 @@ import org.slf4j.LoggerFactory;
  * Changes to such a bundle are only saved; see {@link DeferredChanges}. Thread safe.
  */
 final class StuckBundles {
+  /** For a bundle that only a restart frees. */
+  static final BooleanSupplier NEVER_RELEASED = () -> false;
+
   private static final Logger LOG = LoggerFactory.getLogger(StuckBundles.class);
 
   /**
@@ -48,7 +51,8 @@ final class StuckBundles {
   /** Distrusts the late return of a stuck bundle, which an interrupt may have cut short. */
   void keepUntilRestart(Bundle bundle) {
     bySymbolicName.computeIfPresent(
-        bundle.getSymbolicName(), (name, stuck) -> new Stuck(bundle, stuck.reason(), () -> false));
+        bundle.getSymbolicName(),
+        (name, stuck) -> new Stuck(bundle, stuck.reason(), NEVER_RELEASED));
   }
 
   void remove(Bundle bundle) {

@@ -17,7 +17,7 @@ import org.osgi.service.component.annotations.Reference;
 
 /** Fails if threads are deadlocked, or if a restart would replace a bundle that is stuck. */
 @Component(property = {"hc.name=threads", "hc.tags=" + HealthMonitor.LIVE})
-public final class DeadlockCheck implements HealthCheck {
+public final class BlockedThreadsCheck implements HealthCheck {
   @Reference volatile Optional<Plugins> plugins;
 
   @Override
