@@ -101,6 +101,18 @@ class StuckBundleIT {
 
   @Test
   @Tag("slow")
+  void continuesDeferredUpdateAfterRestart() throws Exception {
+    ServerProcess second = joinSecondWithVendorTable();
+    assertOutput(update("1.1.0", DefectiveComponent.HANGS_STOPPING), "^0\n");
+    assertOutput(update("1.2.0", ""), "1.1.0 hangs while stopping");
+    restart(first);
+    awaitReadiness(second, 503);
+    awaitOutput(second, "health:check", "threads +FAILED .*to load 1.2.0");
+    assertEquals(Set.of("1.2.0", "none"), deployment.versions());
+  }
+
+  @Test
+  @Tag("slow")
   void rejectsDeferredVersionThatFailsAtNextStart() throws Exception {
     joinSecondWithVendorTable();
     assertOutput(update("1.1.0", DefectiveComponent.HANGS_STOPPING), "^0\n");

@@ -33,8 +33,9 @@ public interface InstanceChecks {
   void prepareForUpdate(String instance);
 
   /**
-   * Returns the result with which an instance's new version was admitted. It can still turn into a
-   * failure, because admission waits only briefly for the test of table changes. Does not block.
+   * Returns the result with which an instance's new version was admitted or rejected. It can still
+   * turn into a failure, because admission waits only briefly for the test of table changes. Does
+   * not block.
    */
   CheckResult resultOfUpdate(String instance);
 

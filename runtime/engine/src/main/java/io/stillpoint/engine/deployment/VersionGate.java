@@ -51,6 +51,9 @@ public final class VersionGate {
   /** The latest version of each instance, if its operations were tested without a failure. */
   private final Map<String, Tested> tested = new ConcurrentHashMap<>();
 
+  /** The last failure for which each instance was rejected. */
+  private final Map<String, CheckResult> failures = new ConcurrentHashMap<>();
+
   private record Tested(
       String version, CheckResult operations, CompletableFuture<CheckResult> catalog) {
     CheckResult resultSoFar() {
@@ -87,6 +90,11 @@ public final class VersionGate {
 
   /** Returns what the check has shown since the instance's version was replaced. Does not block. */
   CheckResult resultOfUpdate(String instance) {
+    CheckResult failure = failures.get(instance);
+    if (failure != null
+        && admission.awaitsRecovery(instance, InstanceAdmission.Obstacle.INCOMPATIBLE_VERSION)) {
+      return failure;
+    }
     Tested last = tested.get(instance);
     return last == null ? CheckResult.passed() : last.resultSoFar();
   }
@@ -202,6 +210,7 @@ public final class VersionGate {
     private Optional<Verdict> stopUnlessPassed(CheckResult result) {
       Optional<String> problem = result.problem(name);
       if (result instanceof CheckResult.Failed) {
+        failures.put(name, result);
         admission.rejectUntilRecovered(
             lease, InstanceAdmission.Obstacle.INCOMPATIBLE_VERSION, problem.orElseThrow());
       }

@@ -141,7 +141,10 @@ public final class Probation {
     String bundle = backend.bundle().getSymbolicName();
     List<String> instances = instances(backend.bundle());
     VersionWatch watch = watches.get(bundle);
-    if (watch == null) {
+    if (watch == null && !backend.isActive()) {
+      // A plugin starts once its instances are configured, and the watch needs their names.
+      return;
+    } else if (watch == null) {
       // The server has restarted, and no longer knows which instances served before, or how well.
       begin(
           bundle,
