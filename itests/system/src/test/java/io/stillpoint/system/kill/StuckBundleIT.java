@@ -116,6 +116,7 @@ class StuckBundleIT {
   void rejectsDeferredVersionThatFailsAtNextStart() throws Exception {
     joinSecondWithVendorTable();
     assertOutput(update("1.1.0", DefectiveComponent.HANGS_STOPPING), "^0\n");
+    first.command("setting:unset rollout.canaryMillis");
     assertOutput(
         update("1.2.0", DefectiveComponent.RECODES_SORT_KEYS), "1.1.0 hangs while stopping");
     restart(first);
