@@ -42,7 +42,9 @@ class BaselineIT {
     try (Stream<Path> files = Files.list(BASELINE)) {
       List<Path> releases = files.filter(Files::isDirectory).sorted().toList();
       return DynamicTest.stream(
-          releases.stream(), Path::toString, release -> assertServes(release, 4));
+          releases.stream(),
+          Path::toString,
+          release -> assertServes(release, Files.createTempDirectory(folder, ""), 4));
     }
   }
 
@@ -50,6 +52,8 @@ class BaselineIT {
   @Test
   void servesRecordingOfThisBuild() throws Exception {
     Path baseline = folder.resolve("next");
+    // A folder created later could get the inode of the recorded one, and pass for that folder.
+    Path data = Files.createTempDirectory(folder, "");
     Path log = folder.resolve("keep.log");
     ProcessBuilder keep =
         new ProcessBuilder(BASELINE.resolve("keep").toString(), baseline.toString(), "15")
@@ -61,13 +65,12 @@ class BaselineIT {
     assertEquals(0, status, Files.readString(log));
 
     // Song 4 lives so briefly here that it may have expired during the recording.
-    assertServes(baseline, 3);
+    assertServes(baseline, data, 3);
   }
 
   /** The script {@code keep} describes the content. Nothing here depends on its age. */
-  private void assertServes(Path baseline, int songsAtStop) throws Exception {
+  private void assertServes(Path baseline, Path data, int songsAtStop) throws Exception {
     Path file = baseline.resolve("data.tar.gz");
-    Path data = Files.createTempDirectory(folder, "");
     ProcessBuilder tar = new ProcessBuilder("tar", "--no-same-owner", "-xzf", file.toString());
     assertEquals(0, tar.directory(data.toFile()).start().waitFor());
     List<String> key = Files.readAllLines(data.resolve("credentials"));
