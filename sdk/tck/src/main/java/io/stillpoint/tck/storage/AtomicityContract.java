@@ -170,9 +170,7 @@ public abstract class AtomicityContract extends ContractTest {
         small
             ? new Observers(work(), 4, Observers.Pauses.PREEMPTED, check)
             : new Observers(work(), 2, Observers.Pauses.NONE, check)) {
-      repeatFor(
-          MINIMUM_TIME,
-          small ? 100 : 15,
+      Round round =
           cycle -> {
             finished.clear();
             for (int batch = 0; batch < Rewrites.CYCLE; batch++) {
@@ -185,7 +183,12 @@ public abstract class AtomicityContract extends ContractTest {
                         defaultDeadline(),
                         Duration.ofMillis(1),
                         () -> finished.size() == readers.size() || observers.hasFailed()));
-          });
+          };
+      if (small) {
+        repeat(100, round);
+      } else {
+        repeatFor(MINIMUM_TIME, 15, round);
+      }
     }
   }
 
