@@ -68,7 +68,7 @@ public record EngineSettings(
       new SettingsSchema(SettingsSchema.EmptyValue.PARSED)
           .include(ServerKeys.SCHEMA)
           .include(QuotaSettings.SCHEMA)
-          .include(RolloutSettings.SCHEMA);
+          .include(RolloutKeys.SCHEMA);
 
   private static final Setting<List<String>> GROUP =
       SCHEMA
@@ -200,7 +200,7 @@ public record EngineSettings(
         values.get(INSTANT_TABLES),
         values.get(STREAM_SHARDS),
         QuotaSettings.parse(values),
-        RolloutSettings.parse(values),
+        RolloutKeys.parse(values),
         parsePlacements(values),
         parseGroups(values));
   }
