@@ -24,6 +24,7 @@ import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.Facts;
 import io.stillpoint.tck.harness.Model;
+import io.stillpoint.tck.model.CheckedReads;
 import io.stillpoint.tck.snapshot.Drain;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -141,27 +142,19 @@ final class ReadBack {
 
   private void requireRange(TableRevision table, int space, KeyRange range, List<Entry> expected) {
     List<Entry> read = new ArrayList<>();
+    KeyRange rest = range;
     Page page;
     do {
-      KeyRange rest = read.isEmpty() ? range : after(range, read.get(read.size() - 1).key());
       page =
           Stages.await(
               storage.range(
                   new RangeRequest(table, space, rest, PAGE_ENTRIES, 1 << 20, Fetch.VALUES, true),
                   Model.deadline()));
       read.addAll(page.entries());
+      rest = CheckedReads.after(rest, page);
     } while (page.more() && !page.entries().isEmpty() && read.size() <= expected.size());
     requireSameList(
         ID, range + " of space " + space + " has the same entries in order", expected, read);
-  }
-
-  private static KeyRange after(KeyRange range, EntryKey last) {
-    if (range instanceof KeyRange.OfPartition query) {
-      SortRange rest =
-          query.backwards() ? query.sorts().before(last.sort()) : query.sorts().after(last.sort());
-      return new KeyRange.OfPartition(query.partition(), rest, query.backwards());
-    }
-    return new KeyRange.OfSpace(last.next(), range.segment());
   }
 
   private void requireSnapshot(Model model, StoredTable table) {

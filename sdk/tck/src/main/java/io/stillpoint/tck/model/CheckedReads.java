@@ -141,7 +141,7 @@ public final class CheckedReads {
   }
 
   /** Returns the part of a range that follows a page. */
-  static KeyRange after(KeyRange range, Page page) {
+  public static KeyRange after(KeyRange range, Page page) {
     if (page.entries().isEmpty()) {
       return range;
     }

@@ -18,7 +18,10 @@ record Scenario(
     Snapshots snapshots,
     Event event,
     Detour detour) {
-  /** A prime. No choice has more values, and a scenario has at most one more choice. */
+  /**
+   * The order of the orthogonal array, which must be prime. It allows up to {@code ORDER + 1}
+   * choices, each with up to {@code ORDER} values.
+   */
   static final int ORDER = 7;
 
   /** The write between two pages. */

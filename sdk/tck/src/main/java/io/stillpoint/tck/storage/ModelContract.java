@@ -39,8 +39,7 @@ public abstract class ModelContract extends ContractTest {
         "some sizes, which a busy run omits");
     Generator generator = new Generator(shape, seed(), backendUnderTest(), new OpenInstances());
     boolean small = shape == Shape.SMALL;
-    // However slow the machine, every value is tried. With small data and fast commits, every pair
-    // is.
+    // Even a slow machine tries every value, and every pair if data is small and commits are fast.
     int minimum = Generator.scenariosFor(small ? backendUnderTest().repetitions(1) : 0);
     int goal = Generator.scenariosFor(small ? rounds(SMALL_PASSES) : 1);
     grow(
