@@ -146,7 +146,8 @@ public final class VersionGate {
     }
 
     /**
-     * Comes first, because a version that misreads the stamps would make a database look restored.
+     * Reads the probe table. This comes first, because a version that misreads the stamps would
+     * make a database look restored.
      */
     Optional<Verdict> readEarlierData() {
       if (novelty == Novelty.SAME || !lease.properties().durable()) {
@@ -159,7 +160,10 @@ public final class VersionGate {
           overlooked ? new CheckResult.Failed("it did not find the probe table.") : result);
     }
 
-    /** Writes, so the database must be known to belong to this deployment. */
+    /**
+     * Tests each storage operation. This writes, so the database must be known to belong to this
+     * deployment.
+     */
     Optional<Verdict> testOperations() {
       // An instance whose timeline is in doubt makes an attempt every second.
       if (novelty != Novelty.SUCCESSOR || tested.containsKey(name)) {

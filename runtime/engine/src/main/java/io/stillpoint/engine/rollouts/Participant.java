@@ -53,8 +53,8 @@ final class Participant {
     }
   }
 
-  /** The last rollout that this process has asked a turn of. Guarded by this. */
-  private String claimed = "";
+  /** The ID of the last rollout in which this process has claimed a turn. Guarded by this. */
+  private @Nullable String claimed;
 
   /** Kept so that a turn is attempted once, however often its receipt fails. Guarded by this. */
   private @Nullable Attempt last;
@@ -196,7 +196,7 @@ final class Participant {
       if (rollout.state() == Rollout.State.REVERTING) {
         Terms terms = new Terms(Occasion.CATCH_UP, rollout.terms().discard());
         reconciler.earlierThan(rollout).ifPresent(earlier -> reconciler.apply(earlier, terms));
-      } else if (claimed.equals(rollout.id())) {
+      } else if (rollout.id().equals(claimed)) {
         if (rollout.servers().size() == 1) {
           publishJars(rollout);
         }

@@ -58,8 +58,9 @@ final class RolloutStart {
   }
 
   /**
-   * The first server may run a superseded version. That version must not become the one to roll
-   * back to, and the other servers still need the consent to its schema.
+   * Takes over the replaced version and the terms of the superseded rollouts. The first server may
+   * run a superseded version. That version must not become the one to roll back to, and the other
+   * servers still need the consent to its schema.
    */
   private static Rollout inherit(Rollout proposed, List<Rollout> superseded) {
     Terms own = proposed.terms();

@@ -272,13 +272,14 @@ public final class ServerAdmin implements Servers {
   }
 
   private void heartbeat() {
-    if (!ifShared(
-        () ->
-            report(
-                (own, deadline) ->
-                    readiness.heartbeatSucceeded(servers.heartbeat(own, deadline))))) {
+    boolean made = ifShared(() -> report(this::exchangeReports));
+    if (!made) {
       readiness.heartbeatMissed();
     }
+  }
+
+  private void exchangeReports(Report own, Deadline deadline) {
+    readiness.heartbeatSucceeded(servers.heartbeat(own, deadline));
   }
 
   /** Returns whether the report was made. */
@@ -303,7 +304,10 @@ public final class ServerAdmin implements Servers {
     reportedSetup = setup;
   }
 
-  /** No guard wraps a backend's own metadata store, so the reports are the sample of its calls. */
+  /**
+   * Counts a report as a call to the home. No guard counts the calls to a backend's own metadata
+   * store, so a probation would otherwise miss its failures.
+   */
   private void counted(Runnable report) {
     CallCounters counters = backends.services().counters(metadata.home());
     try {

@@ -102,7 +102,8 @@ public final class LocalPins {
   }
 
   /**
-   * The jar behind a pin may be that of a halted rollout, from which the pin has saved the server.
+   * Returns the state to which the end of a pin leads. The declared jar may be the broken one of a
+   * halted rollout, so the version from before that rollout takes its place.
    */
   private PluginState withSettledVersion(PluginState state) {
     if (!(state.declared() instanceof Source.Stored)

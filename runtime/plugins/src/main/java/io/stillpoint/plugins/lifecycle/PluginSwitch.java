@@ -137,8 +137,7 @@ final class PluginSwitch {
   PluginChange applyOnProbation(Plan plan)
       throws RejectedJarException, BundleException, InterruptedException, IOException {
     if (!(plan.bundle() instanceof BundlePlan.Replace replace) || replace.keepsVersion()) {
-      // Repeating an update gives a version that has failed, and could not be undone, another
-      // chance.
+      // Repeating an update begins a new probation for a version that cannot be rolled back.
       Optional<ProbationState> kept =
           plan.state().probation().map(update -> update.reversible() ? update : update.restarted());
       return apply(plan.withProbation(kept));

@@ -39,7 +39,8 @@ public final class ProbeTables {
   }
 
   /**
-   * A document that a backend has garbled counts too, so that it fails instead of being replaced.
+   * Returns whether a table is no longer a draft. A garbled document counts as sealed, so that a
+   * version which misreads it fails the check instead of replacing the table.
    */
   static boolean isSealed(StoredTable table) {
     return !table.document().equals(DRAFT);
