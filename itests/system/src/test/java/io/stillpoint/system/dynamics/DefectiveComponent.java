@@ -63,13 +63,16 @@ public final class DefectiveComponent {
   /** Acknowledges deletions of entries without applying them. */
   public static final String IGNORES_DELETES = "ignoresDeletes";
 
-  /** Passes the probe, but fails every third read or commit of users' tables. */
+  /** Passes the compatibility check, but fails every third read or commit of users' tables. */
   public static final String FAILS_SOME_USER_CALLS = "failsSomeUserCalls";
 
   /** Like {@link #FAILS_SOME_USER_CALLS}, but claims that the database is unavailable. */
   public static final String FEIGNS_OUTAGES = "feignsOutages";
 
-  /** Passes the probe, but throws a runtime exception from each range read of users' tables. */
+  /**
+   * Passes the compatibility check, but throws a runtime exception from each range read of users'
+   * tables.
+   */
   public static final String FAILS_USER_SCANS = "failsUserScans";
 
   static final String DEFECT_HEADER = "Defect";

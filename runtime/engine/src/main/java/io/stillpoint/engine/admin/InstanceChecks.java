@@ -14,7 +14,7 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface InstanceChecks {
   /** Runs the whole check on a serving instance, and writes the probe table if there is none. */
-  CheckResult check(String instance);
+  CompatibilityResult check(String instance);
 
   /**
    * Like {@link #check}, for the services of a trial. {@link ChangeGuard#verify} must have accepted
@@ -23,7 +23,7 @@ public interface InstanceChecks {
    * @param snapshots null if the backend has none
    * @param properties those of the storage service
    */
-  CheckResult checkTrial(
+  CompatibilityResult checkTrial(
       StorageEngine storage, @Nullable SnapshotEngine snapshots, Map<String, ?> properties);
 
   /**
@@ -37,8 +37,8 @@ public interface InstanceChecks {
    * turn into a failure, because admission waits only briefly for the test of table changes. Does
    * not block.
    */
-  CheckResult resultOfUpdate(String instance);
+  CompatibilityResult resultOfUpdate(String instance);
 
   /** Repeats the reads and writes, which is cheap enough for every few seconds. */
-  CheckResult recheck(String instance);
+  CompatibilityResult recheck(String instance);
 }

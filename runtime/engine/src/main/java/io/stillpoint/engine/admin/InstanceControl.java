@@ -77,8 +77,8 @@ public interface InstanceControl {
    *
    * @param instances the instances that the bundle should provide
    */
-  void abandon(long bundleId, List<String> instances);
+  void excludeBundle(long bundleId, List<String> instances);
 
-  /** Accepts the services that an abandoned bundle registers from now on. */
-  void readmit(long bundleId);
+  /** Accepts the services that an excluded bundle registers from now on. */
+  void includeBundle(long bundleId);
 }

@@ -46,7 +46,7 @@ public final class BackendServices {
   private final boolean skipAdmission;
 
   /** The instances of the bundles whose services are disregarded, by bundle ID. */
-  private final Map<Long, List<String>> abandoned = new ConcurrentHashMap<>();
+  private final Map<Long, List<String>> excluded = new ConcurrentHashMap<>();
 
   /**
    * Starts the calls of backends that might block (RT-6). The bulkheads and the quarantine bound
@@ -132,8 +132,8 @@ public final class BackendServices {
   }
 
   /** Removes the services of a stuck bundle, and disregards those that it registers later. */
-  void abandon(long bundleId, List<String> names) {
-    abandoned.put(bundleId, List.copyOf(names));
+  void excludeBundle(long bundleId, List<String> names) {
+    excluded.put(bundleId, List.copyOf(names));
     for (InstanceServices services : instances.values()) {
       servicesOf(bundleId, services.coordination()).forEach(this::removeCoordination);
       servicesOf(bundleId, services.storage()).forEach(this::removeStorage);
@@ -147,13 +147,13 @@ public final class BackendServices {
         .toList();
   }
 
-  void readmit(long bundleId) {
-    abandoned.remove(bundleId);
+  void includeBundle(long bundleId) {
+    excluded.remove(bundleId);
   }
 
   /** Returns whether an instance is missing because its bundle is stuck. */
-  public boolean isAbandoned(String instance) {
-    return abandoned.values().stream().anyMatch(names -> names.contains(instance));
+  public boolean isExcluded(String instance) {
+    return excluded.values().stream().anyMatch(names -> names.contains(instance));
   }
 
   /** Returns a number that changes when an instance's storage service is added or removed. */
@@ -256,7 +256,7 @@ public final class BackendServices {
       LOG.error("{} The service is ignored.", e.getMessage());
       return;
     }
-    if (abandoned.containsKey(declared.bundleId())) {
+    if (excluded.containsKey(declared.bundleId())) {
       return;
     }
     // Names are never removed: the bulkhead must survive service replacement.

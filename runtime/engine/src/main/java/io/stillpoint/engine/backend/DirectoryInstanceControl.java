@@ -98,12 +98,12 @@ public final class DirectoryInstanceControl implements InstanceControl {
   }
 
   @Override
-  public void abandon(long bundleId, List<String> instances) {
-    directory.services().abandon(bundleId, instances);
+  public void excludeBundle(long bundleId, List<String> instances) {
+    directory.services().excludeBundle(bundleId, instances);
   }
 
   @Override
-  public void readmit(long bundleId) {
-    directory.services().readmit(bundleId);
+  public void includeBundle(long bundleId) {
+    directory.services().includeBundle(bundleId);
   }
 }

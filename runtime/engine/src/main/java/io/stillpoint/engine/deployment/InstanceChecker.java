@@ -3,7 +3,7 @@ package io.stillpoint.engine.deployment;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.admin.CheckResult;
+import io.stillpoint.engine.admin.CompatibilityResult;
 import io.stillpoint.engine.admin.InstanceChecks;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceProperties;
@@ -51,12 +51,12 @@ public final class InstanceChecker implements InstanceChecks {
   }
 
   @Override
-  public CheckResult check(String instance) {
+  public CompatibilityResult check(String instance) {
     return runAll(instance, Deadline.after(TIMEOUT));
   }
 
   @Override
-  public CheckResult checkTrial(
+  public CompatibilityResult checkTrial(
       StorageEngine storage, @Nullable SnapshotEngine snapshots, Map<String, ?> properties) {
     InstanceProperties declared = InstanceProperties.of(properties);
     CompatibilityCheck.Subject subject =
@@ -70,32 +70,32 @@ public final class InstanceChecker implements InstanceChecks {
 
   @Override
   public void prepareForUpdate(String instance) {
-    CheckResult baseline = runAll(instance, Deadline.after(PREPARATION_TIMEOUT));
+    CompatibilityResult baseline = runAll(instance, Deadline.after(PREPARATION_TIMEOUT));
     baseline.problem(instance).ifPresent(problem -> LOG.warn("Before the update: {}", problem));
     gate.expectUpdate(instance, baseline);
   }
 
   @Override
-  public CheckResult resultOfUpdate(String instance) {
+  public CompatibilityResult resultOfUpdate(String instance) {
     return gate.resultOfUpdate(instance);
   }
 
   @Override
-  public CheckResult recheck(String instance) {
+  public CompatibilityResult recheck(String instance) {
     return run(instance, Deadline.after(RECHECK_TIMEOUT), CompatibilityCheck::runReadsAndWrites);
   }
 
-  private CheckResult runAll(String instance, Deadline deadline) {
+  private CompatibilityResult runAll(String instance, Deadline deadline) {
     return run(
         instance, deadline, check -> check.runAll(probes.ofMetadataStore(instance, deadline)));
   }
 
-  private CheckResult run(
-      String instance, Deadline deadline, Function<CompatibilityCheck, CheckResult> parts) {
+  private CompatibilityResult run(
+      String instance, Deadline deadline, Function<CompatibilityCheck, CompatibilityResult> parts) {
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
       return parts.apply(probes.newCheck(lease, false, deadline));
     } catch (ServiceException e) {
-      return new CheckResult.Incomplete(Failures.message(e));
+      return new CompatibilityResult.Incomplete(Failures.message(e));
     }
   }
 }

@@ -2,7 +2,7 @@ package io.stillpoint.engine.deployment;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.admin.CheckResult;
+import io.stillpoint.engine.admin.CompatibilityResult;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.BackendVersions;
 import io.stillpoint.engine.backend.InstanceAdmission;
@@ -46,18 +46,20 @@ public final class VersionGate {
   private final LocalState state;
 
   /** The result of the running version, for each instance that is about to be updated. */
-  private final Map<String, CheckResult> baselines = new ConcurrentHashMap<>();
+  private final Map<String, CompatibilityResult> baselines = new ConcurrentHashMap<>();
 
   /** The latest version of each instance, if its operations were tested without a failure. */
   private final Map<String, Tested> tested = new ConcurrentHashMap<>();
 
   /** The last failure for which each instance was rejected. */
-  private final Map<String, CheckResult> failures = new ConcurrentHashMap<>();
+  private final Map<String, CompatibilityResult> failures = new ConcurrentHashMap<>();
 
   private record Tested(
-      String version, CheckResult operations, CompletableFuture<CheckResult> catalog) {
-    CheckResult resultSoFar() {
-      return operations.and(catalog.getNow(CheckResult.passed()));
+      String version,
+      CompatibilityResult operations,
+      CompletableFuture<CompatibilityResult> catalog) {
+    CompatibilityResult resultSoFar() {
+      return operations.and(catalog.getNow(CompatibilityResult.passed()));
     }
   }
 
@@ -84,19 +86,19 @@ public final class VersionGate {
   }
 
   /** Notes how the running version has fared, which shows whether the database accepts writes. */
-  void expectUpdate(String instance, CheckResult baseline) {
+  void expectUpdate(String instance, CompatibilityResult baseline) {
     baselines.put(instance, baseline);
   }
 
   /** Returns what the check has shown since the instance's version was replaced. Does not block. */
-  CheckResult resultOfUpdate(String instance) {
-    CheckResult failure = failures.get(instance);
+  CompatibilityResult resultOfUpdate(String instance) {
+    CompatibilityResult failure = failures.get(instance);
     if (failure != null
         && admission.awaitsRecovery(instance, InstanceAdmission.Obstacle.INCOMPATIBLE_VERSION)) {
       return failure;
     }
     Tested last = tested.get(instance);
-    return last == null ? CheckResult.passed() : last.resultSoFar();
+    return last == null ? CompatibilityResult.passed() : last.resultSoFar();
   }
 
   /** Lets a version serve without the check, on an operator's word. */
@@ -139,7 +141,7 @@ public final class VersionGate {
         novelty =
             last.isEmpty() && !baselines.containsKey(name) ? Novelty.FIRST : Novelty.SUCCESSOR;
       }
-      previousPassed = baselines.get(name) instanceof CheckResult.Passed;
+      previousPassed = baselines.get(name) instanceof CompatibilityResult.Passed;
       check = probes.newCheck(lease, previousPassed, deadline);
       tested.computeIfPresent(
           name, (key, old) -> version.equals(Optional.of(old.version())) ? old : null);
@@ -153,11 +155,11 @@ public final class VersionGate {
       if (novelty == Novelty.SAME || !lease.properties().durable()) {
         return Optional.empty();
       }
-      CheckResult result = check.readProbeTable();
+      CompatibilityResult result = check.readProbeTable();
       boolean overlooked =
-          previousPassed && result instanceof CheckResult.Passed && !check.hasProbeTable();
+          previousPassed && result instanceof CompatibilityResult.Passed && !check.hasProbeTable();
       return stopUnlessPassed(
-          overlooked ? new CheckResult.Failed("it did not find the probe table.") : result);
+          overlooked ? new CompatibilityResult.Failed("it did not find the probe table.") : result);
     }
 
     /**
@@ -170,20 +172,22 @@ public final class VersionGate {
         return Optional.empty();
       }
       Deadline catalogWait = Deadline.after(CATALOG_WAIT);
-      CompletableFuture<CheckResult> catalog =
+      CompletableFuture<CompatibilityResult> catalog =
           probes
               .newCheck(lease, previousPassed, Deadline.after(CATALOG_TIMEOUT))
               .startCatalogTest();
-      CheckResult result = check.testOperations(probes.ofMetadataStore(name, deadline));
+      CompatibilityResult result = check.testOperations(probes.ofMetadataStore(name, deadline));
       Wait.until(catalogWait, Duration.ofMillis(2), catalog::isDone);
-      result = result.and(catalog.getNow(CheckResult.passed()));
-      if (result instanceof CheckResult.Failed
-          || (previousPassed && result instanceof CheckResult.Incomplete)) {
+      result = result.and(catalog.getNow(CompatibilityResult.passed()));
+      if (result instanceof CompatibilityResult.Failed
+          || (previousPassed && result instanceof CompatibilityResult.Incomplete)) {
         return stopUnlessPassed(result);
       }
       if (lease.properties().durable() && !check.hasProbeTable()) {
         result =
-            result.and(new CheckResult.Incomplete("no earlier version has written a probe table."));
+            result.and(
+                new CompatibilityResult.Incomplete(
+                    "no earlier version has written a probe table."));
       }
       Tested outcome = new Tested(version.orElseThrow(), result, catalog);
       tested.put(name, outcome);
@@ -197,13 +201,13 @@ public final class VersionGate {
         return Optional.empty();
       }
       if (lease.properties().durable() || novelty == Novelty.SUCCESSOR) {
-        CheckResult written = check.writeProbeTableIfAbsent();
-        if (written instanceof CheckResult.Failed && novelty != Novelty.SAME) {
+        CompatibilityResult written = check.writeProbeTableIfAbsent();
+        if (written instanceof CompatibilityResult.Failed && novelty != Novelty.SAME) {
           return stopUnlessPassed(written);
         }
         written.problem(name).ifPresent(LOG::info);
       }
-      if (novelty != Novelty.SAME && resultOfUpdate(name) instanceof CheckResult.Passed) {
+      if (novelty != Novelty.SAME && resultOfUpdate(name) instanceof CompatibilityResult.Passed) {
         lastVersion(name).setWithoutSync(version);
       }
       baselines.remove(name);
@@ -211,9 +215,9 @@ public final class VersionGate {
     }
 
     /** A failure is final, because a version that fails only sometimes would pass in the end. */
-    private Optional<Verdict> stopUnlessPassed(CheckResult result) {
+    private Optional<Verdict> stopUnlessPassed(CompatibilityResult result) {
       Optional<String> problem = result.problem(name);
-      if (result instanceof CheckResult.Failed) {
+      if (result instanceof CompatibilityResult.Failed) {
         failures.put(name, result);
         admission.rejectUntilRecovered(
             lease, InstanceAdmission.Obstacle.INCOMPATIBLE_VERSION, problem.orElseThrow());

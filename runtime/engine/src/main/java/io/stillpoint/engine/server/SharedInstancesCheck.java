@@ -53,7 +53,7 @@ public final class SharedInstancesCheck implements HealthCheck {
 
   /** Forgets the reports, which age unnoticed, unless this server has cut itself off from them. */
   void heartbeatMissed() {
-    if (!isPaused(metadata.home()) && !hasBrokenItsHome()) {
+    if (!isSuspended(metadata.home()) && !hasBrokenItsHome()) {
       comparison = PeerComparison.NO_PEERS;
     }
   }
@@ -71,9 +71,9 @@ public final class SharedInstancesCheck implements HealthCheck {
 
   private Optional<String> problem() {
     String home = metadata.home();
-    if (backends.services().isAbandoned(home)) {
+    if (backends.services().isExcluded(home)) {
       return Optional.of("The bundle of the home instance '" + home + "' is stuck.");
-    } else if (comparison.hasPeers() && !isPaused(home) && hasBrokenItsHome()) {
+    } else if (comparison.hasPeers() && !isSuspended(home) && hasBrokenItsHome()) {
       return Optional.of(
           "The home instance '" + home + "' has not worked since this server stopped it.");
     }
@@ -105,14 +105,14 @@ public final class SharedInstancesCheck implements HealthCheck {
         name ->
             !running.contains(name)
                 && isOut(name)
-                && (backends.services().isAbandoned(name) || tables.listsTableOn(name)));
+                && (backends.services().isExcluded(name) || tables.listsTableOn(name)));
   }
 
   private boolean isOut(String instance) {
-    return !isPaused(instance) && !backends.isServing(instance);
+    return !isSuspended(instance) && !backends.isServing(instance);
   }
 
-  private boolean isPaused(String instance) {
+  private boolean isSuspended(String instance) {
     return backends.suspensions().find(instance) != null;
   }
 }

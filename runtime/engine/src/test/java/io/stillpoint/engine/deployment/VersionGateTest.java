@@ -11,7 +11,7 @@ import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.engine.admin.CheckResult;
+import io.stillpoint.engine.admin.CompatibilityResult;
 import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
@@ -77,7 +77,7 @@ class VersionGateTest {
 
   @Test
   void hidesItsTables() {
-    assertEquals(CheckResult.passed(), checker().check(HOME));
+    assertEquals(CompatibilityResult.passed(), checker().check(HOME));
     assertEquals(
         List.of(SystemTables.STAMPS.id()),
         backends.unleased(HOME).tables(TimelineFixture.deadline()).stream()
@@ -96,7 +96,7 @@ class VersionGateTest {
     TestBackend defective = Defect.IGNORES_DELETES.plantIn(good);
     restart("2", full(defective));
     assertTrue(admit());
-    assertInstanceOf(CheckResult.Incomplete.class, checker().resultOfUpdate(HOME));
+    assertInstanceOf(CompatibilityResult.Incomplete.class, checker().resultOfUpdate(HOME));
     restart("2", defective);
     assertFalse(admit());
   }
@@ -104,7 +104,7 @@ class VersionGateTest {
   @Test
   void blamesTheNewVersionIfTheOldOneCouldWrite() {
     restart("2", full(good));
-    server.gate.expectUpdate(HOME, CheckResult.passed());
+    server.gate.expectUpdate(HOME, CompatibilityResult.passed());
     assertFalse(admit());
   }
 
@@ -116,7 +116,8 @@ class VersionGateTest {
         Defect.KEEPS_DELETED_TABLES.plantIn(good).before("delete", deadline -> admitted.join()));
     assertTrue(admit());
     admitted.complete(null);
-    Waits.await("the failure", () -> checker().resultOfUpdate(HOME) instanceof CheckResult.Failed);
+    Waits.await(
+        "the failure", () -> checker().resultOfUpdate(HOME) instanceof CompatibilityResult.Failed);
   }
 
   @Test
@@ -140,7 +141,7 @@ class VersionGateTest {
     CompletableFuture<Void> remedy = CompletableFuture.runAsync(finding.remedies().get(0).action());
     Waits.await("the admission", this::admit);
     remedy.join();
-    assertEquals(CheckResult.passed(), checker().check(HOME));
+    assertEquals(CompatibilityResult.passed(), checker().check(HOME));
   }
 
   /** A stamp overwrites its predecessor, and so still fits. */

@@ -5,7 +5,7 @@ import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ChangeGuard;
-import io.stillpoint.engine.admin.CheckResult;
+import io.stillpoint.engine.admin.CompatibilityResult;
 import io.stillpoint.engine.admin.InstanceChecks;
 import java.io.IOException;
 import java.util.Optional;
@@ -108,11 +108,11 @@ final class InstanceTrial implements AutoCloseable {
   }
 
   /** Runs the compatibility check on a trial that has connected and passed. Blocks. */
-  CheckResult checkCompatibility(InstanceChecks checks) {
+  CompatibilityResult checkCompatibility(InstanceChecks checks) {
     BundleContext context = configurations.context();
     ServiceReference<StorageEngine> storage = find(StorageEngine.class).orElse(null);
     if (storage == null) {
-      return new CheckResult.Incomplete("the backend has stopped.");
+      return new CompatibilityResult.Incomplete("the backend has stopped.");
     }
     Optional<ServiceReference<SnapshotEngine>> snapshots = find(SnapshotEngine.class);
     try {

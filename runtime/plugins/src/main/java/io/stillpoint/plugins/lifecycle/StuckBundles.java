@@ -44,7 +44,7 @@ final class StuckBundles {
     String reason = "%s %s %s.".formatted(bundle.getSymbolicName(), bundle.getVersion(), fault);
     LOG.error("{} For a thread dump, run kill -QUIT.", reason);
     bySymbolicName.put(bundle.getSymbolicName(), new Stuck(bundle, reason, released));
-    engine.abandon(bundle.getBundleId(), bundles.instanceNames(bundle));
+    engine.excludeBundle(bundle.getBundleId(), bundles.instanceNames(bundle));
     return new BundleException(reason);
   }
 
@@ -57,7 +57,7 @@ final class StuckBundles {
 
   void remove(Bundle bundle) {
     bySymbolicName.remove(bundle.getSymbolicName());
-    engine.readmit(bundle.getBundleId());
+    engine.includeBundle(bundle.getBundleId());
   }
 
   Optional<String> reason(String symbolicName) {

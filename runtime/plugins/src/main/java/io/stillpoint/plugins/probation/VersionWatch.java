@@ -2,7 +2,7 @@ package io.stillpoint.plugins.probation;
 
 import io.stillpoint.engine.admin.CallCounts;
 import io.stillpoint.engine.admin.CallStatistics;
-import io.stillpoint.engine.admin.CheckResult;
+import io.stillpoint.engine.admin.CompatibilityResult;
 import io.stillpoint.engine.admin.InstanceChecks;
 import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.plugins.jar.ProbationState;
@@ -35,7 +35,7 @@ final class VersionWatch {
   private final Map<String, InstanceWatch> instances = new TreeMap<>();
 
   private Duration served = Duration.ZERO;
-  private final Map<String, CheckResult> rechecks = new TreeMap<>();
+  private final Map<String, CompatibilityResult> rechecks = new TreeMap<>();
   private int observationsUntilCheck;
   private volatile PluginStanding standing;
 
@@ -80,9 +80,11 @@ final class VersionWatch {
 
   private PluginStanding judge(Duration canaryTime) {
     for (String name : instances.keySet()) {
-      CheckResult result =
-          checks.resultOfUpdate(name).and(rechecks.getOrDefault(name, CheckResult.passed()));
-      if (result instanceof CheckResult.Failed) {
+      CompatibilityResult result =
+          checks
+              .resultOfUpdate(name)
+              .and(rechecks.getOrDefault(name, CompatibilityResult.passed()));
+      if (result instanceof CompatibilityResult.Failed) {
         return new PluginStanding.Failed(result.problem(name).orElseThrow(), update.reversible());
       }
     }

@@ -8,7 +8,7 @@ import io.stillpoint.engine.admin.CallCounts;
 import io.stillpoint.engine.admin.CallCounts.Tally;
 import io.stillpoint.engine.admin.CallStatistics;
 import io.stillpoint.engine.admin.CallStatistics.Availability;
-import io.stillpoint.engine.admin.CheckResult;
+import io.stillpoint.engine.admin.CompatibilityResult;
 import io.stillpoint.engine.admin.InstanceChecks;
 import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.plugins.jar.ProbationState;
@@ -27,8 +27,8 @@ class VersionWatchTest {
   private CallCounts own = CallCounts.NONE;
   private CallCounts peer = reads(new Tally(1_000, 0, 0));
   private String peerVersion = "1.0.0";
-  private CheckResult check = CheckResult.passed();
-  private CheckResult admission = CheckResult.passed();
+  private CompatibilityResult check = CompatibilityResult.passed();
+  private CompatibilityResult admission = CompatibilityResult.passed();
 
   private final InstanceChecks checks =
       (InstanceChecks)
@@ -60,17 +60,17 @@ class VersionWatchTest {
 
   @Test
   void failsIfTheCheckFailsAfterAdmission() {
-    admission = new CheckResult.Failed("a deleted table was still there.");
+    admission = new CompatibilityResult.Failed("a deleted table was still there.");
     observe(Tally.ZERO, Tally.ZERO);
     assertInstanceOf(PluginStanding.Failed.class, watch.standing());
   }
 
   @Test
   void endsIdleCanaryOnlyOnceTheCheckPasses() {
-    check = new CheckResult.Incomplete("It timed out.");
+    check = new CompatibilityResult.Incomplete("It timed out.");
     observe(Tally.ZERO, Tally.ZERO);
     assertEquals(4, servedSeconds());
-    check = CheckResult.passed();
+    check = CompatibilityResult.passed();
     observe(Tally.ZERO, Tally.ZERO);
     assertTrue(servedSeconds() >= 5);
   }

@@ -10,7 +10,7 @@ import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableState;
-import io.stillpoint.engine.admin.CheckResult;
+import io.stillpoint.engine.admin.CompatibilityResult;
 import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Instant;
@@ -71,19 +71,20 @@ public final class CompatibilityCheck {
   }
 
   /** Runs all parts, and the caller's own probes. Writes nothing unless the reads pass. */
-  public CheckResult runAll(List<Probe> further) {
-    CheckResult result = then(readProbeTable(), this::writeProbeTableIfAbsent);
+  public CompatibilityResult runAll(List<Probe> further) {
+    CompatibilityResult result = then(readProbeTable(), this::writeProbeTableIfAbsent);
     return then(then(result, () -> testOperations(further)), this::testCatalog);
   }
 
   /** Runs the parts that change no table's definition and take no snapshot permit. */
-  public CheckResult runReadsAndWrites() {
+  public CompatibilityResult runReadsAndWrites() {
     return then(readProbeTable(), () -> testWrites(List.of()));
   }
 
   /** Reads the probe table, and passes if there is none. Writes nothing. */
-  public CheckResult readProbeTable() {
-    return then(findProbeTable(), () -> hasProbeTable() ? readEntries() : CheckResult.passed());
+  public CompatibilityResult readProbeTable() {
+    return then(
+        findProbeTable(), () -> hasProbeTable() ? readEntries() : CompatibilityResult.passed());
   }
 
   /** Returns whether this run has found or written a sealed probe table. */
@@ -91,7 +92,7 @@ public final class CompatibilityCheck {
     return probeTable.filter(ProbeTables::isSealed).isPresent();
   }
 
-  private CheckResult findProbeTable() {
+  private CompatibilityResult findProbeTable() {
     return step(
         reads,
         "the probe table's definition",
@@ -110,7 +111,7 @@ public final class CompatibilityCheck {
         });
   }
 
-  private CheckResult readEntries() {
+  private CompatibilityResult readEntries() {
     return reads.run(
         new ReadProbes(new TableReader(storage, probeTable.orElseThrow().at(), deadline), order)
             .all());
@@ -121,31 +122,31 @@ public final class CompatibilityCheck {
    * that its own writer cannot read, therefore never judges another version. All servers load the
    * same entries, so any of them can complete a draft.
    */
-  public CheckResult writeProbeTableIfAbsent() {
-    CheckResult found = hasProbeTable() ? CheckResult.passed() : findProbeTable();
-    if (hasProbeTable() || !(found instanceof CheckResult.Passed)) {
+  public CompatibilityResult writeProbeTableIfAbsent() {
+    CompatibilityResult found = hasProbeTable() ? CompatibilityResult.passed() : findProbeTable();
+    if (hasProbeTable() || !(found instanceof CompatibilityResult.Passed)) {
       return found;
     }
     boolean inherited = probeTable.isPresent();
-    CheckResult result = writeDraft();
+    CompatibilityResult result = writeDraft();
     // The first attempt has deleted a draft that another version may have spoiled.
-    return inherited && result instanceof CheckResult.Failed ? writeDraft() : result;
+    return inherited && result instanceof CompatibilityResult.Failed ? writeDraft() : result;
   }
 
-  private CheckResult writeDraft() {
-    CheckResult loaded = step(writes, "writing the probe table", this::load);
-    CheckResult result =
+  private CompatibilityResult writeDraft() {
+    CompatibilityResult loaded = step(writes, "writing the probe table", this::load);
+    CompatibilityResult result =
         then(
             then(loaded, this::readEntries),
             () -> step(writes, "sealing the probe table", this::seal));
-    if (result instanceof CheckResult.Passed) {
+    if (result instanceof CompatibilityResult.Passed) {
       return result;
     }
-    CheckResult found = findProbeTable();
+    CompatibilityResult found = findProbeTable();
     if (hasProbeTable()) {
       // Another server has sealed the table, which has fenced this server's calls.
       return then(found, this::readEntries);
-    } else if (result instanceof CheckResult.Failed) {
+    } else if (result instanceof CompatibilityResult.Failed) {
       probeTable.ifPresent(this::discard);
     }
     return result;
@@ -172,8 +173,8 @@ public final class CompatibilityCheck {
   }
 
   /** Makes this version the one that later versions must agree with, on an operator's word. */
-  public CheckResult replaceUnreadableProbeTable() {
-    if (readProbeTable() instanceof CheckResult.Failed) {
+  public CompatibilityResult replaceUnreadableProbeTable() {
+    if (readProbeTable() instanceof CompatibilityResult.Failed) {
       probeTable.ifPresent(this::discard);
       probeTable = Optional.empty();
     }
@@ -181,7 +182,7 @@ public final class CompatibilityCheck {
   }
 
   /** Tests each kind of write and a snapshot, together with the caller's own probes. */
-  public CheckResult testOperations(List<Probe> further) {
+  public CompatibilityResult testOperations(List<Probe> further) {
     List<Probe> probes = new ArrayList<>(further);
     if (hasProbeTable()) {
       probes.add(new Probe("snapshots", snapshots::readProbeTable));
@@ -189,10 +190,10 @@ public final class CompatibilityCheck {
     return testWrites(probes);
   }
 
-  private CheckResult testWrites(List<Probe> further) {
-    CheckResult result =
+  private CompatibilityResult testWrites(List<Probe> further) {
+    CompatibilityResult result =
         step(reads, "finding a table", () -> scratchTable = find(ProbeTables.SCRATCH));
-    boolean isNew = result instanceof CheckResult.Passed && scratchTable.isEmpty();
+    boolean isNew = result instanceof CompatibilityResult.Passed && scratchTable.isEmpty();
     if (isNew) {
       result =
           step(
@@ -205,7 +206,7 @@ public final class CompatibilityCheck {
         table -> probes.addAll(new WriteProbes(storage, table.at(), deadline).all()));
     probes.addAll(further);
     result = result.and(writes.run(probes));
-    if (isNew && result instanceof CheckResult.Failed) {
+    if (isNew && result instanceof CompatibilityResult.Failed) {
       // The defect may lie in how this version creates tables.
       scratchTable.ifPresent(this::discard);
     }
@@ -213,12 +214,12 @@ public final class CompatibilityCheck {
   }
 
   /** Starts to test the life of a table, which takes seconds on some databases. Does not block. */
-  public CompletableFuture<CheckResult> startCatalogTest() {
+  public CompletableFuture<CompatibilityResult> startCatalogTest() {
     return CompletableFuture.supplyAsync(
         this::testCatalog, task -> Threads.start("stillpoint-probe-catalog", task));
   }
 
-  private CheckResult testCatalog() {
+  private CompatibilityResult testCatalog() {
     return step(
         writes,
         "creating, altering and deleting a table",
@@ -249,11 +250,12 @@ public final class CompatibilityCheck {
     step(writes, "deleting a table", () -> storage.delete(table.at(), deadline));
   }
 
-  private static CheckResult step(ProbeRunner runner, String name, Runnable body) {
+  private static CompatibilityResult step(ProbeRunner runner, String name, Runnable body) {
     return runner.run(List.of(new Probe(name, body)));
   }
 
-  private static CheckResult then(CheckResult first, Supplier<CheckResult> next) {
-    return first instanceof CheckResult.Passed ? next.get() : first;
+  private static CompatibilityResult then(
+      CompatibilityResult first, Supplier<CompatibilityResult> next) {
+    return first instanceof CompatibilityResult.Passed ? next.get() : first;
   }
 }

@@ -5,7 +5,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.admin.CheckResult;
+import io.stillpoint.engine.admin.CompatibilityResult;
 import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Retry;
@@ -36,7 +36,7 @@ record ProbeRunner(int threads, boolean databaseWorks, Deadline deadline) {
           .withBackoff(new Backoff(Duration.ofMillis(20), Duration.ofMillis(100)));
 
   /** Returns the worst result, by the deadline. */
-  CheckResult run(List<Probe> probes) {
+  CompatibilityResult run(List<Probe> probes) {
     ExecutorService pool =
         Executors.newFixedThreadPool(threads, Threads.numberedFactory("stillpoint-probe"));
     try {
@@ -45,16 +45,16 @@ record ProbeRunner(int threads, boolean databaseWorks, Deadline deadline) {
           probe -> running.put(probe, pool.submit(() -> RETRY.run(deadline, probe.body()))));
       return running.entrySet().stream()
           .map(each -> await(each.getKey(), each.getValue()))
-          .reduce(CheckResult.passed(), CheckResult::and);
+          .reduce(CompatibilityResult.passed(), CompatibilityResult::and);
     } finally {
       pool.shutdownNow();
     }
   }
 
-  private CheckResult await(Probe probe, Future<?> running) {
+  private CompatibilityResult await(Probe probe, Future<?> running) {
     try {
       running.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
-      return CheckResult.passed();
+      return CompatibilityResult.passed();
     } catch (ExecutionException e) {
       Throwable failure = Failures.cause(e);
       String reason =
@@ -67,13 +67,14 @@ record ProbeRunner(int threads, boolean databaseWorks, Deadline deadline) {
                       + ": "
                       + Failures.message(failure));
       return isDefect(failure)
-          ? new CheckResult.Failed(reason)
-          : new CheckResult.Incomplete(reason);
+          ? new CompatibilityResult.Failed(reason)
+          : new CompatibilityResult.Incomplete(reason);
     } catch (TimeoutException e) {
-      return new CheckResult.Incomplete(describe(probe, "the backend did not answer in time"));
+      return new CompatibilityResult.Incomplete(
+          describe(probe, "the backend did not answer in time"));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return new CheckResult.Incomplete(describe(probe, "the check was interrupted"));
+      return new CompatibilityResult.Incomplete(describe(probe, "the check was interrupted"));
     }
   }
 

@@ -10,7 +10,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableState;
-import io.stillpoint.engine.admin.CheckResult;
+import io.stillpoint.engine.admin.CompatibilityResult;
 import io.stillpoint.engine.testing.TestBackend;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,18 +37,18 @@ class CompatibilityCheckTest {
   @ParameterizedTest
   @EnumSource
   void rejectsDefectAndThenAcceptsCorrection(Defect defect) {
-    assertEquals(CheckResult.passed(), runAll(good));
+    assertEquals(CompatibilityResult.passed(), runAll(good));
     Optional<StoredTable> written = probeTable();
-    assertInstanceOf(CheckResult.Failed.class, runAll(defect.plantIn(good)));
-    assertEquals(CheckResult.passed(), runAll(good));
+    assertInstanceOf(CompatibilityResult.Failed.class, runAll(defect.plantIn(good)));
+    assertEquals(CompatibilityResult.passed(), runAll(good));
     assertEquals(written, probeTable());
   }
 
   @ParameterizedTest
   @EnumSource
   void defectiveFirstVersionDoesNotBlockItsCorrection(Defect defect) {
-    assertInstanceOf(CheckResult.Failed.class, runAll(defect.plantIn(good)));
-    assertEquals(CheckResult.passed(), runAll(good));
+    assertInstanceOf(CompatibilityResult.Failed.class, runAll(defect.plantIn(good)));
+    assertEquals(CompatibilityResult.passed(), runAll(good));
   }
 
   @Test
@@ -62,20 +62,21 @@ class CompatibilityCheckTest {
                   real.get();
                   throw new TransientException("The database has gone.");
                 });
-    assertInstanceOf(CheckResult.Incomplete.class, runAll(interrupted));
-    assertEquals(CheckResult.passed(), runAll(good));
+    assertInstanceOf(CompatibilityResult.Incomplete.class, runAll(interrupted));
+    assertEquals(CompatibilityResult.passed(), runAll(good));
   }
 
   @Test
   void passesIfAnotherServerSealsTheTableFirst() {
-    assertEquals(CheckResult.passed(), runAll(good.before("load", deadline -> runAll(good))));
+    assertEquals(
+        CompatibilityResult.passed(), runAll(good.before("load", deadline -> runAll(good))));
   }
 
   @Test
   void hangingBackendProvesNothing() {
     CompletableFuture<Void> end = new CompletableFuture<>();
     TestBackend hanging = good.before("describe", deadline -> end.join());
-    assertInstanceOf(CheckResult.Incomplete.class, runAll(hanging, Duration.ofMillis(50)));
+    assertInstanceOf(CompatibilityResult.Incomplete.class, runAll(hanging, Duration.ofMillis(50)));
     end.complete(null);
   }
 
@@ -110,11 +111,11 @@ class CompatibilityCheckTest {
     return good.storage().describe(ProbeTables.id(ProbeTables.REFERENCE), deadline());
   }
 
-  private CheckResult runAll(TestBackend version) {
+  private CompatibilityResult runAll(TestBackend version) {
     return runAll(version, Duration.ofMinutes(1));
   }
 
-  private CheckResult runAll(TestBackend version, Duration timeout) {
+  private CompatibilityResult runAll(TestBackend version, Duration timeout) {
     now = now.plusSeconds(1);
     CompatibilityCheck.Subject subject =
         new CompatibilityCheck.Subject(version.storage(), version.snapshots(), ScanOrder.KEY, 8);
