@@ -51,7 +51,7 @@ public final class JobDisplay {
     for (JobSummary job : jobs) {
       text.row(
           job.id(),
-          job.kind(),
+          describeKind(job),
           severalAccounts ? job.account() : "",
           job.table(),
           Formats.words(job.state().name()),
@@ -60,6 +60,14 @@ public final class JobDisplay {
           job.problem().orElse(""));
     }
     return jobs.isEmpty() ? "No jobs in the last day." : text.toString();
+  }
+
+  /** A rollout has no table, so only its title tells it from the others. */
+  private static String describeKind(JobSummary job) {
+    String title = job.title();
+    return isRollout(job)
+        ? Character.toLowerCase(title.charAt(0)) + title.substring(1)
+        : job.kind();
   }
 
   /** Formats what a finished job has done, or how far an unfinished one has come. */
@@ -78,7 +86,11 @@ public final class JobDisplay {
   }
 
   private static Unit unitOf(JobSummary job) {
-    return job.kind().equals("rollout") ? Unit.SERVERS : Unit.ITEMS;
+    return isRollout(job) ? Unit.SERVERS : Unit.ITEMS;
+  }
+
+  private static boolean isRollout(JobSummary job) {
+    return job.kind().equals("rollout");
   }
 
   /** Says why a job did not complete. */
