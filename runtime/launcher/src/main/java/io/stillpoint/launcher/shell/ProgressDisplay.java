@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Shows a command's progress. On a terminal it redraws one line with a bar. Otherwise it prints a
- * plain line for each update. Not thread-safe.
+ * plain line for each update that differs from the last. Not thread-safe.
  */
 final class ProgressDisplay {
   private static final int BAR_WIDTH = 10;
@@ -19,6 +19,7 @@ final class ProgressDisplay {
   private final OutputStream err;
   private final boolean terminal;
   private boolean drawn;
+  private String lastLine = "";
 
   ProgressDisplay(OutputStream err, boolean terminal) {
     this.err = err;
@@ -33,6 +34,10 @@ final class ProgressDisplay {
   void show(int percent, String text) throws IOException {
     // The text may quote a database's error, which can span lines.
     String line = text.replaceAll("\\p{Cntrl}+", " ");
+    if (!terminal && line.equals(lastLine)) {
+      return;
+    }
+    lastLine = line;
     // A terminal that cuts a line shows its last character in the last column, so that is a space.
     write(terminal ? ERASE_LINE + WRAP_OFF + bar(percent) + line + " " + WRAP_ON : line + "\n");
     drawn = terminal;
@@ -48,6 +53,7 @@ final class ProgressDisplay {
 
   /** Removes the bar, if there is one, so that other output starts on an empty line. */
   void clear() throws IOException {
+    lastLine = "";
     if (drawn) {
       drawn = false;
       write(ERASE_LINE);

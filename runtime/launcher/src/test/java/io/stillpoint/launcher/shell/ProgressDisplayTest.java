@@ -32,4 +32,13 @@ class ProgressDisplayTest {
   void printsPlainLinesElsewhere() throws IOException {
     assertEquals("waiting for a slot\ncopying\n", shown(false));
   }
+
+  @Test
+  void printsAnUnchangedLineOnce() throws IOException {
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    ProgressDisplay display = new ProgressDisplay(err, false);
+    display.show(0, "waiting for the canary");
+    display.show(0, "waiting for the canary");
+    assertEquals("waiting for the canary\n", err.toString(StandardCharsets.UTF_8));
+  }
 }
