@@ -27,13 +27,18 @@ public final class InstancesCheck implements HealthCheck {
     ResultLog log = new ResultLog();
     for (BackendSummary row : instances.list()) {
       String detail =
-          row.reason().isEmpty()
-              ? row.status().name()
-              : row.reason().get() + " See instance:diag " + row.instance() + ".";
+          row.reason()
+              .map(reason -> withAdvice(reason, row.instance()))
+              .orElse(row.status().name());
       log.add(
           new ResultLog.Entry(
               Instances.isHealthy(row) ? OK : CRITICAL, row.instance() + ": " + detail));
     }
     return new Result(log);
+  }
+
+  private static String withAdvice(String reason, String instance) {
+    String command = "instance:diag " + instance;
+    return reason.contains(command) ? reason : reason + " See " + command + ".";
   }
 }

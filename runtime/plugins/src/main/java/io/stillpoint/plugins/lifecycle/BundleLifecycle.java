@@ -314,7 +314,10 @@ final class BundleLifecycle {
               .findFirst()
               .or(() -> componentProblem(bundle, name))
               .orElse("It has registered no services; see the server log.");
-      problems.add("'" + name + "' did not begin to serve: " + reason);
+      String subject = "'" + name + "'";
+      String problem =
+          reason.startsWith(subject) ? reason : subject + " did not begin to serve: " + reason;
+      problems.add(problem.endsWith(".") ? problem : problem + ".");
     }
     return String.join(" ", problems);
   }

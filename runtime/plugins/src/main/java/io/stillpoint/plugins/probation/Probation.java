@@ -121,7 +121,7 @@ public final class Probation {
                   failed.reason(),
                   failed.reversible()
                       ? "If it stays installed, run backend:rollback."
-                      : "There is no version to return to, so it stays. Update to a corrected version."));
+                      : "It cannot be rolled back, so it stays. Update to a corrected version."));
     }
     return Optional.empty();
   }
