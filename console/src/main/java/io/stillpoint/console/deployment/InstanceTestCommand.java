@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     header = "Tests an instance, or settings for one, from this server.",
     description =
-        "Saves nothing, but a backend may create its schema or file. Without settings, it writes, reads and takes a snapshot on the running instance.",
+        "Saves nothing, but a backend may create its schema or file. Without settings, it runs the compatibility check on the running instance.",
     footer = {
       "  instance:test main",
       "  instance:test next --backend postgres host=db2.example.org database=tables user=app"
