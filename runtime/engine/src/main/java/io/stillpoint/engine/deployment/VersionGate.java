@@ -171,7 +171,8 @@ public final class VersionGate {
       if (novelty != Novelty.SUCCESSOR || tested.containsKey(name)) {
         return Optional.empty();
       }
-      Deadline catalogWait = Deadline.after(CATALOG_WAIT);
+      boolean requestsWait = baselines.containsKey(name);
+      Deadline catalogWait = requestsWait ? Deadline.after(CATALOG_WAIT) : deadline;
       CompletableFuture<CompatibilityResult> catalog =
           probes
               .newCheck(lease, previousPassed, Deadline.after(CATALOG_TIMEOUT))
@@ -207,11 +208,29 @@ public final class VersionGate {
         }
         written.problem(name).ifPresent(LOG::info);
       }
-      if (novelty != Novelty.SAME && resultOfUpdate(name) instanceof CompatibilityResult.Passed) {
-        lastVersion(name).setWithoutSync(version);
+      if (novelty != Novelty.SAME) {
+        rememberOncePassed();
       }
       baselines.remove(name);
       return Optional.empty();
+    }
+
+    private void rememberOncePassed() {
+      Tested outcome = tested.get(name);
+      if (outcome == null) {
+        lastVersion(name).setWithoutSync(version);
+        return;
+      }
+      var unused =
+          outcome
+              .catalog()
+              .thenRun(
+                  () -> {
+                    if (outcome.equals(tested.get(name))
+                        && outcome.resultSoFar() instanceof CompatibilityResult.Passed) {
+                      lastVersion(name).setWithoutSync(version);
+                    }
+                  });
     }
 
     /** A failure is final, because a version that fails only sometimes would pass in the end. */

@@ -114,10 +114,13 @@ class VersionGateTest {
     restart(
         "2",
         Defect.KEEPS_DELETED_TABLES.plantIn(good).before("delete", deadline -> admitted.join()));
+    server.gate.expectUpdate(HOME, CompatibilityResult.passed());
     assertTrue(admit());
     admitted.complete(null);
     Waits.await(
         "the failure", () -> checker().resultOfUpdate(HOME) instanceof CompatibilityResult.Failed);
+    restart("2", Defect.KEEPS_DELETED_TABLES.plantIn(good));
+    assertFalse(admit(), "the next start must check the version again");
   }
 
   @Test
