@@ -15,6 +15,7 @@ import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.metadata.StoreLostException;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -33,7 +34,7 @@ import org.osgi.service.component.annotations.Reference;
  *   <li>A new version of its backend has passed the {@linkplain VersionGate compatibility check}.
  * </ul>
  *
- * <p>Methods that take a deadline block, and fail as {@link Metadata} does. Thread-safe.
+ * <p>Methods that take a time limit block, and fail as {@link Metadata} does. Thread-safe.
  */
 @Component(service = InstanceVerifier.class)
 public final class InstanceVerifier {
@@ -69,8 +70,10 @@ public final class InstanceVerifier {
   /**
    * Decides on an instance that awaits admission. Unless it is rejected, this can be repeated, but
    * not concurrently for one instance.
+   *
+   * @param timeout for each step, so that a slow compatibility check cannot fail those after it
    */
-  public void admit(Lease<StorageEngine> lease, Deadline deadline) {
+  public void admit(Lease<StorageEngine> lease, Duration timeout) {
     String name = lease.properties().name();
     Optional<String> damage = state.damage();
     if (damage.isPresent()) {
@@ -84,7 +87,7 @@ public final class InstanceVerifier {
       backends.admission().decide(lease, Verdict.refused(excluded.get()));
       return;
     }
-    Optional<String> outdated = FormatCheck.refusal(name, lease.service(), deadline);
+    Optional<String> outdated = FormatCheck.refusal(name, lease.service(), Deadline.after(timeout));
     if (outdated.isPresent()) {
       backends.admission().reject(lease, outdated.get());
       return;
@@ -93,17 +96,18 @@ public final class InstanceVerifier {
     Optional<Verdict> unreadable = version.readEarlierData();
     if (unreadable.isPresent()) {
       backends.admission().decide(lease, unreadable.get());
-    } else if (locateStore(lease, deadline)) {
+    } else if (locateStore(lease, Deadline.after(timeout))) {
       if (metadata.isHome(name)) {
-        admitHome(lease, version, deadline);
+        admitHome(lease, version, timeout);
       } else {
-        admitOther(lease, version, deadline);
+        admitOther(lease, version, timeout);
       }
     }
   }
 
   private void admitHome(
-      Lease<StorageEngine> lease, VersionGate.Attempt version, Deadline deadline) {
+      Lease<StorageEngine> lease, VersionGate.Attempt version, Duration timeout) {
+    Deadline deadline = Deadline.after(timeout);
     String name = lease.properties().name();
     try (Lease<CoordinationStore> store = backends.leaseCoordination(name)) {
       Optional<String> problem =
@@ -123,9 +127,9 @@ public final class InstanceVerifier {
       if (databases.lastStore().filter(last -> !identity.continues(last)).isPresent()) {
         Witness.forgetAll(state);
       }
-      Verdict verdict = verifyVersionAndTimeline(lease, version, deadline);
+      Verdict verdict = verifyVersionAndTimeline(lease, version, timeout);
       if (verdict.equals(Verdict.ADMITTED)) {
-        boolean hasTables = contents.hasTables(store.service(), deadline);
+        boolean hasTables = contents.hasTables(store.service(), Deadline.after(timeout));
         databases.setHome(name, identity);
         if (hasTables) {
           databases.markUsed(name);
@@ -136,14 +140,14 @@ public final class InstanceVerifier {
   }
 
   private void admitOther(
-      Lease<StorageEngine> lease, VersionGate.Attempt version, Deadline deadline) {
+      Lease<StorageEngine> lease, VersionGate.Attempt version, Duration timeout) {
     String name = lease.properties().name();
-    Optional<String> problem = membershipProblem(name, lease.service(), deadline);
+    Optional<String> problem = membershipProblem(name, lease.service(), Deadline.after(timeout));
     if (problem.isPresent()) {
       backends.admission().reject(lease, problem.get());
       return;
     }
-    Verdict verdict = verifyVersionAndTimeline(lease, version, deadline);
+    Verdict verdict = verifyVersionAndTimeline(lease, version, timeout);
     // If the store was located here meanwhile, the next attempt admits the instance as the home.
     if (!metadata.isHome(name)) {
       backends.admission().decide(lease, verdict);
@@ -151,8 +155,9 @@ public final class InstanceVerifier {
   }
 
   private Verdict verifyVersionAndTimeline(
-      Lease<StorageEngine> lease, VersionGate.Attempt version, Deadline deadline) {
-    Verdict verdict = version.testOperations().orElseGet(() -> timelines.verify(lease, deadline));
+      Lease<StorageEngine> lease, VersionGate.Attempt version, Duration timeout) {
+    Verdict verdict =
+        version.testOperations().orElseGet(() -> timelines.verify(lease, Deadline.after(timeout)));
     if (verdict.equals(Verdict.ADMITTED)) {
       InstanceProperties instance = lease.properties();
       databases.setLocation(instance.name(), instance.durable() ? instance.location() : null);

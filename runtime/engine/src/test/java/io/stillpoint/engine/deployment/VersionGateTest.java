@@ -9,6 +9,7 @@ import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.admin.CompatibilityResult;
@@ -22,10 +23,12 @@ import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.Waits;
 import io.stillpoint.format.table.SystemTables;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("RT-3")
 class VersionGateTest {
   private static final String HOME = "local";
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir Path folder;
   private TestBackend good;
@@ -73,6 +77,18 @@ class VersionGateTest {
   void doesNotCheckTheVersionThatServedLast() {
     restart("1", Defect.INCLUDES_UPPER_BOUND.plantIn(good));
     assertTrue(admit());
+  }
+
+  @Test
+  void checkDoesNotUseUpTheTimeOfTheAdmission() {
+    AtomicReference<Deadline> fromCheck = new AtomicReference<>();
+    AtomicReference<Deadline> ofJoin = new AtomicReference<>();
+    restart(
+        "2",
+        good.before("range", deadline -> fromCheck.compareAndSet(null, Deadline.after(TIMEOUT)))
+            .before("join", ofJoin::set));
+    assertTrue(admit());
+    assertTrue(ofJoin.get().nanoTime() - fromCheck.get().nanoTime() >= 0);
   }
 
   @Test
@@ -188,7 +204,7 @@ class VersionGateTest {
   private boolean admit() {
     try (Lease<StorageEngine> lease = backends.admission().lease(HOME)) {
       if (lease != null) {
-        server.verifier.admit(lease, TimelineFixture.deadline());
+        server.verifier.admit(lease, TIMEOUT);
       }
     }
     return backends.isServing(HOME);

@@ -325,7 +325,7 @@ public final class ControlPlane implements AutoCloseable {
       if (lease == null) {
         return;
       }
-      verifier.admit(lease, Deadline.after(TIMEOUT));
+      verifier.admit(lease, TIMEOUT);
       if (backends.admission().isAdmitted(instance)) {
         workers.schedule(this::refreshIdentities, Duration.ZERO);
       } else {
