@@ -109,9 +109,7 @@ final class Reconciler {
    * settings are lost in a restart, and must be applied again.
    */
   private boolean holds(Rollout rollout) {
-    return rollout.change().isConfiguration()
-        ? rollout.isTurnOf(self)
-        : rollout.servers().contains(self);
+    return rollout.change().isConfiguration() ? rollout.isTurnOf(self) : rollout.holds(self);
   }
 
   /** Returns what this server reverts to in its turn; empty if it must keep what it runs. */

@@ -171,6 +171,13 @@ class RolloutTest {
     assertEquals(Map.of(), record.rollbackTargets());
   }
 
+  @Test
+  void holdsNewServersOnlyIfTheHaltedVersionIsDeclared() {
+    Terms withdrawal = new Terms(Occasion.WITHDRAWAL, false, true);
+    assertTrue(begin("w", NEW, withdrawal, "a").fail("a", "Its calls fail.").cancel().holds("c"));
+    assertFalse(UPGRADE.fail("a", "It throws.").holds("c"));
+  }
+
   private static Plugin plugin(String version) {
     return new Plugin("com.acme", Plugin.Origin.JAR, version, version);
   }

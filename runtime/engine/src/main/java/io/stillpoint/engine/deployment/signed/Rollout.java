@@ -117,6 +117,14 @@ public record Rollout(
     return servers.contains(server) && (state == State.APPLYING || !currentServer().equals(server));
   }
 
+  /**
+   * Returns whether a server must not catch up with the declared plugin while this rollout is open.
+   * A halted withdrawal holds all servers, because the failed version is still the declared one.
+   */
+  public boolean holds(String server) {
+    return servers.contains(server) || (isHalted() && terms.occasion() == Occasion.WITHDRAWAL);
+  }
+
   /** Returns whether the next server that runs the change must serve for the canary time. */
   public boolean needsCanary() {
     return !change.isConfiguration() && terms.occasion() == Occasion.CHANGE && !receipt.proven();
