@@ -402,7 +402,7 @@ class RolloutIT {
     fails(deployment.local(0, update + broken), "is halted");
     awaitFinding(1, "with a corrected jar");
     succeeds(deployment.local(0, update + fixed + " --local"));
-    fails(deployment.local(0, "backend:update acme --unpin"), "only rolls forward");
+    fails(deployment.local(0, "backend:update acme --unpin"), "has failed on this server");
 
     succeeds(deployment.local(1, update + fixed));
     succeeds(deployment.local(0, "backend:update acme --unpin"));

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
  * @param declared the deployment's version, as this server last applied it
  * @param pinned the version that overrides every owner on this server
  * @param previous the version that the last update has replaced
- * @param failedUpdate a declared jar that this server has rolled back, until the others follow
+ * @param failedUpdate a declared jar that this server has rolled back, or has left for a pin after
+ *     its failure, until the others follow
  * @param probation of the running version
  */
 public record PluginState(
@@ -38,9 +39,28 @@ public record PluginState(
     return new PluginState(bundle, source, pinned, previous, Optional.empty(), probation);
   }
 
+  /** The pin's version will end the probation, so a failure that nothing has undone is kept. */
   public PluginState withPin(Source source) {
-    return new PluginState(
-        bundle, declared, Optional.of(source), previous, failedUpdate, probation);
+    Optional<FailedUpdate> failed = failedUpdate;
+    if (failed.isEmpty()
+        && pinned.isEmpty()
+        && declared instanceof Source.Stored jar
+        && !source.equals(jar)) {
+      failed =
+          probation
+              .filter(update -> !update.reversible())
+              .flatMap(ProbationState::failure)
+              .map(reason -> new FailedUpdate(jar.sha256(), reason));
+    }
+    return new PluginState(bundle, declared, Optional.of(source), previous, failed, probation);
+  }
+
+  /** Returns whether only the pin keeps this server from a declared jar that has failed here. */
+  public boolean isPinnedOverFailure() {
+    return pinned.isPresent()
+        && failedUpdate
+            .filter(failed -> declared.equals(new Source.Stored(failed.sha256())))
+            .isPresent();
   }
 
   public PluginState withoutPin() {

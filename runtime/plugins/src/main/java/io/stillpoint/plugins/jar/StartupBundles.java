@@ -44,15 +44,15 @@ public final class StartupBundles {
   /** Pins a jar, which may be a shipped one, for a server that cannot start with its plugins. */
   public void pin(Path file) throws IOException, RejectedJarException {
     PluginJar jar = PluginJar.read(file, file.toString());
-    PluginState state = store.stateOf(jar.symbolicName()).withProbation(Optional.empty());
+    PluginState state = store.stateOf(jar.symbolicName());
     for (BundleFile shipped : distribution) {
       if (Files.isSameFile(shipped.jar(), file)) {
-        store.save(state.withPin(Source.SHIPPED));
+        store.save(state.withPin(Source.SHIPPED).withProbation(Optional.empty()));
         return;
       }
     }
     TrustPolicy.read(etc).check(jar, file.toString());
-    store.save(state.withPin(store.add(verified(jar))));
+    store.save(state.withPin(store.add(verified(jar))).withProbation(Optional.empty()));
   }
 
   /**

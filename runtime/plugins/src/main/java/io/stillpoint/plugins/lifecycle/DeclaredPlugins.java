@@ -188,6 +188,7 @@ public final class DeclaredPlugins {
    */
   private PluginChange applyDecided(PluginSwitch.Plan plan)
       throws RejectedJarException, BundleException, InterruptedException, IOException {
+    Source before = deployed.owners(store.stateOf(plan.state().bundle())).declared();
     try {
       return plugins.apply(plan);
     } catch (AdminException e) {
@@ -195,7 +196,12 @@ public final class DeclaredPlugins {
       if (reason.isEmpty()) {
         throw e;
       }
-      return plugins.saveOnly(plan.state().withProbation(Optional.empty())).withNote(reason.get());
+      // The way out is a local rollback, which needs the version that ran before.
+      PluginState stuckOn =
+          plan.bundle() instanceof BundlePlan.Replace
+              ? plan.state().withPrevious(Optional.of(before))
+              : plan.state();
+      return plugins.saveOnly(stuckOn.withProbation(Optional.empty())).withNote(reason.get());
     }
   }
 
@@ -270,7 +276,7 @@ public final class DeclaredPlugins {
             .filter(reason -> state.pinned().isEmpty() && hasApplied(plugin))
             .filter(reason -> state.probation().flatMap(ProbationState::failure).isEmpty());
     if (undone.isPresent()) {
-      return new PluginStanding.Failed(undone.get().reason(), true);
+      return new PluginStanding.Failed(undone.get().reason(), !state.isPinnedOverFailure());
     } else if (hang.isPresent()) {
       return new PluginStanding.AwaitingRestart(
           hang.get()

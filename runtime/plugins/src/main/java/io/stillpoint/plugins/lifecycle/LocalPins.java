@@ -95,6 +95,11 @@ public final class LocalPins {
           PluginState state = store.stateOf(bundle);
           if (state.pinned().isEmpty()) {
             throw new RejectedJarException(bundle + " is not pinned on this server.");
+          } else if (state.isPinnedOverFailure()
+              && !overrides.isSuperseded(bundle, state.declared())) {
+            throw new RejectedJarException(
+                "The version of %s behind the pin has failed on this server. First run backend:update with a corrected jar, without --local."
+                    .formatted(bundle));
           }
           return plugins.apply(
               plugins.plan(deployed.owners(withSettledVersion(state).withoutPin()), consent));

@@ -77,6 +77,14 @@ class StartupBundlesTest {
   }
 
   @Test
+  void remembersTheFailedUpgradeBehindAPin() throws Exception {
+    store.save(
+        declared.withProbation(Optional.of(ProbationState.begun("2.0.0", false).failed("Bad."))));
+    startup().pin(jar("3.jar", "acme", 3).file());
+    assertTrue(new PluginStore(data).stateOf("acme").isPinnedOverFailure());
+  }
+
+  @Test
   void letsAPinOverrideEveryOwner() throws Exception {
     jar("deploy/3.jar", "acme", 3);
     startup().pin(distribution.get(1).jar());
