@@ -118,6 +118,20 @@ public final class BundleJar {
     }
   }
 
+  /** Makes a PostgreSQL bundle accept only the schema version after its own. */
+  public static Path forNextPostgresSchema(Path bundle) throws IOException {
+    try (FileSystem jar = FileSystems.newFileSystem(bundle)) {
+      Path migrations = jar.getPath("io/stillpoint/postgres/database/Migrations.class");
+      // The instructions dup, bipush VERSION and getstatic, which construct the only migration.
+      String raised =
+          Pattern.compile("(?s)(?<=\\x59\\x10).(?=\\xb2)")
+              .matcher(Files.readString(migrations, StandardCharsets.ISO_8859_1))
+              .replaceFirst(version -> Character.toString(version.group().charAt(0) + 1));
+      Files.writeString(migrations, raised, StandardCharsets.ISO_8859_1);
+    }
+    return bundle;
+  }
+
   /** Returns the IDs of the processes that have started a jar with a defect. */
   public static Set<Long> startedBy(Path jar) throws IOException {
     Path starts = Path.of(jar + DefectiveComponent.STARTS_SUFFIX);
