@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Stands for a server's plugins bundle, with one plugin. What it has installed survives a restart.
@@ -116,6 +117,11 @@ public final class PluginHost implements DeploymentTarget {
     return PluginVersion.of(installed).hasFailedAfter(served)
         ? new PluginStanding.Failed("Its calls fail.", probation.get().reversible())
         : new PluginStanding.OnProbation(served, "No call has failed.");
+  }
+
+  @Override
+  public Set<String> failingInstances() {
+    return Set.of();
   }
 
   @Override

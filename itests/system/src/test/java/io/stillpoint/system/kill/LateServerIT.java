@@ -49,9 +49,12 @@ class LateServerIT {
     AppendingLoad load = new AppendingLoad(first, "items");
     try (load) {
       awaitOutput(first, "job:list", "halted");
+      awaitOutput(first, "health:check", "shared instances +OK");
       ServerProcess second = deployment.join();
+      awaitOutput(first, "health:check", "shared instances +FAILED");
       first.command(UPGRADE + jar("9.0.1", 1, ""));
       awaitOutput(second, "backend:list", "SERVING.*postgres 9.0.1");
+      awaitOutput(first, "health:check", "shared instances +OK");
       load.awaitService();
     }
     assertEquals(Set.of(first.pid()), BundleJar.startedBy(bad));

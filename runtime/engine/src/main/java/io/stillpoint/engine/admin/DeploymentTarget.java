@@ -2,6 +2,7 @@ package io.stillpoint.engine.admin;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -72,6 +73,9 @@ public interface DeploymentTarget {
 
   /** Returns how an applied declaration stands. Any but a plugin is settled. */
   PluginStanding standing(Declaration applied);
+
+  /** Returns the instances whose backend still runs after a failed probation. Does not block. */
+  Set<String> failingInstances();
 
   /** Returns a digest of each setting in effect that should be the same on all servers, by key. */
   Map<String, String> settingDigests();

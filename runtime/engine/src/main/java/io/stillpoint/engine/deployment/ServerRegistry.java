@@ -89,7 +89,8 @@ public final class ServerRegistry {
    *
    * @param contact by that server's clock
    * @param instances by name, or by {@link #ANY_OTHER}
-   * @param shared the calls to each instance whose database other servers can use too
+   * @param shared the calls to each instance whose database other servers can use too, unless its
+   *     backend has failed its probation
    * @param details what {@code server:list} shows
    */
   public record Report(

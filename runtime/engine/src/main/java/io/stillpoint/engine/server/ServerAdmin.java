@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -279,7 +280,7 @@ public final class ServerAdmin implements Servers {
   }
 
   private void exchangeReports(Report own, Deadline deadline) {
-    readiness.heartbeatSucceeded(servers.heartbeat(own, deadline));
+    readiness.heartbeatSucceeded(servers.heartbeat(own, deadline), failingInstances());
   }
 
   /** Returns whether the report was made. */
@@ -322,11 +323,17 @@ public final class ServerAdmin implements Servers {
     }
   }
 
+  private Set<String> failingInstances() {
+    return Optional.ofNullable(target).map(DeploymentTarget::failingInstances).orElse(Set.of());
+  }
+
+  /** A version that has failed must neither excuse another's errors nor make a server unready. */
   private Map<String, CallCounts> sharedCalls() {
+    Set<String> failing = failingInstances();
     return backends.instances().stream()
         .map(InstanceState::name)
         .distinct()
-        .filter(backends::isShared)
+        .filter(name -> backends.isShared(name) && !failing.contains(name))
         .collect(
             Collectors.toMap(name -> name, name -> backends.services().counters(name).total()));
   }

@@ -36,6 +36,9 @@ public final class SharedInstancesCheck implements HealthCheck {
   /** The generation of the home's service through which the reports were last read. */
   private volatile long workingHome;
 
+  /** The instances whose version has failed its probation. They do not count as serving. */
+  private volatile Set<String> failing = Set.of();
+
   @Activate
   public SharedInstancesCheck(
       @Reference BackendDirectory backends,
@@ -46,7 +49,8 @@ public final class SharedInstancesCheck implements HealthCheck {
     tables = directory.registrations();
   }
 
-  void heartbeatSucceeded(List<Peer> peers) {
+  void heartbeatSucceeded(List<Peer> peers, Set<String> failingInstances) {
+    failing = failingInstances;
     workingHome = homeGeneration();
     comparison = comparison.after(peers, ownInstances());
   }
@@ -98,7 +102,7 @@ public final class SharedInstancesCheck implements HealthCheck {
         backends.instances().stream().map(InstanceState::name).collect(Collectors.toSet());
     return new PeerComparison.Own(
         running.stream()
-            .filter(name -> backends.isServing(name) && backends.isShared(name))
+            .filter(name -> works(name) && backends.isShared(name))
             .collect(Collectors.toSet()),
         name -> running.contains(name) && isOut(name),
         // An instance that a rollout is adding or removing holds no table.
@@ -109,7 +113,11 @@ public final class SharedInstancesCheck implements HealthCheck {
   }
 
   private boolean isOut(String instance) {
-    return !isSuspended(instance) && !backends.isServing(instance);
+    return !isSuspended(instance) && !works(instance);
+  }
+
+  private boolean works(String instance) {
+    return backends.isServing(instance) && !failing.contains(instance);
   }
 
   private boolean isSuspended(String instance) {

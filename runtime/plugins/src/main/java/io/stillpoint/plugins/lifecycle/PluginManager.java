@@ -36,6 +36,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -218,6 +219,10 @@ public final class PluginManager implements Plugins {
     // A pin may have uninstalled the bundle, which then has only its symbolic name.
     return pins.unpin(
         store.stateOf(backend).pinned().isPresent() ? backend : symbolicName(backend), consent);
+  }
+
+  public Set<String> failingInstances() {
+    return probation.failingInstances();
   }
 
   @Override

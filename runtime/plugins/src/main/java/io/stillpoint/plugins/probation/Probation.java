@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -124,6 +125,17 @@ public final class Probation {
                       : "It cannot be rolled back, so it stays. Update to a corrected version."));
     }
     return Optional.empty();
+  }
+
+  /** Returns the instances of the installed versions that have failed. Any thread may call this. */
+  public Set<String> failingInstances() {
+    return store.states().stream()
+        .filter(state -> state.probation().flatMap(ProbationState::failure).isPresent())
+        .flatMap(state -> bundles.find(state.bundle()).stream())
+        .filter(backend -> updateOf(backend).isPresent())
+        .flatMap(backend -> engine.instances(backend.bundle().getBundleId()).stream())
+        .map(InstanceControl.Instance::name)
+        .collect(Collectors.toSet());
   }
 
   /** Observes every version on probation. */

@@ -11,6 +11,7 @@ import io.stillpoint.plugins.config.SettingsCatalog;
 import io.stillpoint.plugins.lifecycle.PluginManager;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -84,6 +85,11 @@ public final class ServerTarget implements DeploymentTarget {
     return applied instanceof Plugin plugin
         ? plugins.declared().standing(plugin)
         : new PluginStanding.Settled();
+  }
+
+  @Override
+  public Set<String> failingInstances() {
+    return plugins.failingInstances();
   }
 
   @Override
