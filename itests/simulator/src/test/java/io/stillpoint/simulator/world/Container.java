@@ -136,8 +136,8 @@ public final class Container {
     return switch (method.getName()) {
       case "getProperty" -> arguments[0].equals("stillpoint.data") ? dataFolder.toString() : null;
       case "getBundles" -> new Bundle[0];
-      // Only its version is read.
-      case "getBundle" -> answering(Bundle.class, Version.emptyVersion);
+      // Only the version of the engine is read. Backends have no bundle, and so take no check.
+      case "getBundle" -> arguments == null ? answering(Bundle.class, Version.emptyVersion) : null;
       case "registerService" -> answering(ServiceRegistration.class, null);
       case "getServiceReference" -> referenceTo(outsideServices.get(arguments[0]));
       case "getService" -> ((ServiceReference<?>) arguments[0]).getProperty("service");
