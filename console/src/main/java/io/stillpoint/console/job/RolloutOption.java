@@ -24,7 +24,7 @@ public final class RolloutOption {
     if (job.stage().isInProgress()) {
       throw CommandException.failed("Stopped waiting; see job:wait " + id + ".");
     } else if (job.stage() != JobState.Stage.COMPLETED) {
-      throw CommandException.failed("The rollout did not complete.  " + job.problem().orElse(""));
+      throw CommandException.failed("The rollout did not complete. " + job.problem().orElse(""));
     }
     return "All running servers have the change.";
   }
