@@ -3,15 +3,11 @@ package io.stillpoint.system.kill;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.fixtures.postgres.TestServer;
-import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.system.dynamics.BundleJar;
 import io.stillpoint.system.dynamics.DefectiveComponent;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,13 +44,13 @@ class LateServerIT {
     first.command(UPGRADE + bad);
     AppendingLoad load = new AppendingLoad(first, "items");
     try (load) {
-      awaitOutput(first, "job:list", "halted");
-      awaitOutput(first, "health:check", "shared instances +OK");
+      first.awaitOutput("job:list", "halted");
+      first.awaitOutput("health:check", "shared instances +OK");
       ServerProcess second = deployment.join();
-      awaitOutput(first, "health:check", "shared instances +FAILED");
+      first.awaitOutput("health:check", "shared instances +FAILED");
       first.command(UPGRADE + jar("9.0.1", 1, ""));
-      awaitOutput(second, "backend:list", "SERVING.*postgres 9.0.1");
-      awaitOutput(first, "health:check", "shared instances +OK");
+      second.awaitOutput("backend:list", "SERVING.*postgres 9.0.1");
+      first.awaitOutput("health:check", "shared instances +OK");
       load.awaitService();
     }
     assertEquals(Set.of(first.pid()), BundleJar.startedBy(bad));
@@ -75,16 +71,16 @@ class LateServerIT {
         "postgres",
         "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '%s'"
             .formatted(deployment.home));
-    awaitOutput(second, "backend:list", "format");
+    second.awaitOutput("backend:list", "format");
 
     first.command(UPGRADE + "--local " + fixed);
     assertOutput(first.shell(UNPIN), "has failed on this server");
     second.command(UPGRADE + "--local " + fixed);
     second.command(UPGRADE + fixed);
     for (ServerProcess server : deployment.servers) {
-      awaitOutput(server, UNPIN, "^0\n");
-      awaitOutput(server, "backend:list", "SERVING.*postgres 9.0.1");
-      awaitOutput(server, "health:check", "runs what is declared");
+      server.awaitOutput(UNPIN, "^0\n");
+      server.awaitOutput("backend:list", "SERVING.*postgres 9.0.1");
+      server.awaitOutput("health:check", "runs what is declared");
     }
     assertEquals(Set.of(first.pid()), BundleJar.startedBy(bad));
   }
@@ -92,16 +88,16 @@ class LateServerIT {
   @Test
   void keepsItsVersionIfTheDeclaredOneFailsTheCheck() throws Exception {
     try (ServerProcess second = catchUp(DefectiveComponent.RECODES_SORT_KEYS, "  endpoint  ")) {
-      awaitOutput(second, "health:check", "Cannot apply.*compatibility check");
+      second.awaitOutput("health:check", "Cannot apply.*compatibility check");
       first.command("backend:rollback postgres");
-      awaitOutput(second, "health:check", "runs what is declared");
+      second.awaitOutput("health:check", "runs what is declared");
     }
   }
 
   @Test
   void rollsBackLocallyIfTheDeclaredVersionHangs() throws Exception {
     try (ServerProcess second = catchUp(DefectiveComponent.HANGS_STARTING, "Still starting")) {
-      awaitOutput(second, "health:check", "A restart would load the same version");
+      second.awaitOutput("health:check", "A restart would load the same version");
       assertOutput(second.shell("backend:rollback postgres --local"), "next start loads");
     }
     deployment.servers.get(1).start();
@@ -119,16 +115,6 @@ class LateServerIT {
   private Path jar(String version, int schemaIncrease, String defect) throws Exception {
     return BundleJar.shipped(
         "postgres", folder.resolve(version + ".jar"), version, schemaIncrease, defect);
-  }
-
-  private static void awaitOutput(ServerProcess server, String command, String regex)
-      throws Exception {
-    Deadline deadline = Deadline.after(Duration.ofMinutes(2));
-    String output = server.shell(command);
-    while (!Pattern.compile(regex).matcher(output).find()) {
-      assertTrue(!deadline.hasPassed() && Wait.pause(Duration.ofSeconds(1)), output);
-      output = server.shell(command);
-    }
   }
 
   private static void assertOutput(String output, String text) {

@@ -3,7 +3,6 @@ package io.stillpoint.system.kill;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.system.dynamics.BundleJar;
@@ -73,7 +72,7 @@ class ProbationIT {
   @Test
   void keepsVersionThroughFailedConditionsConflictsAndAnOutage() throws Exception {
     canary.command("backend:update --local " + jar("9.1.0", 0, ""));
-    awaitOutput(PLUGINS, "9.1.0 is on probation, and has served [1-9]");
+    canary.awaitOutput(PLUGINS, "9.1.0 is on probation, and has served [1-9]");
     allowConnections(false);
     try {
       TestServer.execute(
@@ -81,11 +80,11 @@ class ProbationIT {
           "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '"
               + deployment.home
               + "'");
-      awaitOutput(PLUGINS, "The time does not count");
+      canary.awaitOutput(PLUGINS, "The time does not count");
     } finally {
       allowConnections(true);
     }
-    awaitOutput(PLUGINS, "9.1.0 is on probation, and has served \\d+ of 600 s. 'pg' failed");
+    canary.awaitOutput(PLUGINS, "9.1.0 is on probation, and has served \\d+ of 600 s. 'pg' failed");
   }
 
   @Test
@@ -93,7 +92,7 @@ class ProbationIT {
     canary.command("backend:update --local " + jar("9.2.0", 0, ""));
     canary.stop();
     canary.start();
-    awaitOutput(PLUGINS, "9.2.0 is on probation, and has served [1-9]");
+    canary.awaitOutput(PLUGINS, "9.2.0 is on probation, and has served [1-9]");
   }
 
   @Test
@@ -103,10 +102,10 @@ class ProbationIT {
     canary.command(
         "backend:update --local --upgrade-schema "
             + jar("9.3.0", 1, DefectiveComponent.FAILS_SOME_USER_CALLS));
-    awaitOutput("health:check", "9.3.0 has failed its probation");
+    canary.awaitOutput("health:check", "9.3.0 has failed its probation");
     canary.stop();
     canary.start();
-    awaitOutput(PLUGINS, "9.3.0 has failed its probation.*so it stays");
+    canary.awaitOutput(PLUGINS, "9.3.0 has failed its probation.*so it stays");
   }
 
   private static void assertRolledBack(String defect, String finding) throws Exception {
@@ -114,7 +113,7 @@ class ProbationIT {
     String reason = "'pg' " + finding + " in \\w+: \\d+ of \\d+ calls";
     String result = deployment.local(0, "backend:update " + jar);
     assertTrue(result.startsWith("1\n") && contains(result, reason), result);
-    awaitOutput(PLUGINS, "postgres +\\S+ +distribution");
+    canary.awaitOutput(PLUGINS, "postgres +\\S+ +distribution");
     assertTrue(contains(deployment.audit(0), "probation.*" + reason));
     assertEquals(1, BundleJar.startedBy(jar).size(), "servers that ran the version");
   }
@@ -150,15 +149,6 @@ class ProbationIT {
                   .expressionAttributeValues(Map.of(":one", AttributeValue.fromN("1"))));
     } catch (SdkException expected) {
       // The tests are about what the server makes of these failures.
-    }
-  }
-
-  private static void awaitOutput(String command, String regex) throws Exception {
-    Deadline deadline = Deadline.after(Duration.ofMinutes(2));
-    for (String output = canary.shell(command);
-        !contains(output, regex);
-        output = canary.shell(command)) {
-      assertTrue(!deadline.hasPassed() && Wait.pause(Duration.ofMillis(500)), output);
     }
   }
 

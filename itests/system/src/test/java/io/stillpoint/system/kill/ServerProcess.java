@@ -2,7 +2,9 @@ package io.stillpoint.system.kill;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.fixtures.postgres.Ports;
+import io.stillpoint.support.concurrent.Wait;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -10,6 +12,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -289,5 +292,17 @@ public final class ServerProcess implements AutoCloseable {
 
   public Path data() {
     return data;
+  }
+
+  /**
+   * Repeats a command until its exit status and output contain a match, for two minutes at most.
+   */
+  void awaitOutput(String command, String regex) throws Exception {
+    Deadline deadline = Deadline.after(Duration.ofMinutes(2));
+    String output = shell(command);
+    while (!Pattern.compile(regex).matcher(output).find()) {
+      assertTrue(!deadline.hasPassed() && Wait.pause(Duration.ofMillis(500)), output);
+      output = shell(command);
+    }
   }
 }

@@ -40,14 +40,14 @@ class StuckBundleIT {
     first.kill();
     try (ServerProcess hanging =
         ServerProcess.startUntil(first.data(), "no backend has registered", "--pin=" + bad)) {
-      awaitOutput(hanging, "health:check", "threads +WARNING .*9.0.0 is still starting");
+      hanging.awaitOutput("health:check", "threads +WARNING .*9.0.0 is still starting");
       assertOutput(
           deployment.remote(0, token, "backend:update --local " + homeJar("9.0.1", "")),
           "^1\n(?s).*next start loads io.stillpoint.postgres 9.0.1.*9.0.0 hangs while starting");
-      awaitOutput(hanging, "health:check", "threads +FAILED .*to load 9.0.1");
+      hanging.awaitOutput("health:check", "threads +FAILED .*to load 9.0.1");
     }
     first.start();
-    awaitOutput(first, "backend:list", "SERVING.*postgres 9.0.1");
+    first.awaitOutput("backend:list", "SERVING.*postgres 9.0.1");
   }
 
   @Test
@@ -64,7 +64,7 @@ class StuckBundleIT {
         deployment.remote(0, token, "backend:update --local " + homeJar("9.0.1", "")), "^0\n");
     awaitReadiness(first, 200);
     restart(first);
-    awaitOutput(first, "backend:list", "SERVING.*postgres 9.0.1");
+    first.awaitOutput("backend:list", "SERVING.*postgres 9.0.1");
   }
 
   @Test
@@ -89,12 +89,12 @@ class StuckBundleIT {
     ServerProcess second = joinSecondWithVendorTable();
     assertOutput(update("1.1.0", DefectiveComponent.HANGS_STOPPING), "^0\n");
     assertOutput(deployment.local(0, "backend:rollback acme"), "1.1.0 hangs while stopping");
-    awaitOutput(first, "health:check", "threads +FAILED .*to load 1.0.0");
+    first.awaitOutput("health:check", "threads +FAILED .*to load 1.0.0");
     assertEquals(Set.of("none", "1.1.0"), deployment.versions());
     restart(first);
     awaitReadiness(second, 503);
     assertEquals(Set.of("1.0.0", "none"), deployment.versions());
-    awaitOutput(second, "health:check", "threads +FAILED .*to load 1.0.0");
+    second.awaitOutput("health:check", "threads +FAILED .*to load 1.0.0");
     restart(second);
     awaitVersion("1.0.0");
   }
@@ -107,7 +107,7 @@ class StuckBundleIT {
     assertOutput(update("1.2.0", ""), "1.1.0 hangs while stopping");
     restart(first);
     awaitReadiness(second, 503);
-    awaitOutput(second, "health:check", "threads +FAILED .*to load 1.2.0");
+    second.awaitOutput("health:check", "threads +FAILED .*to load 1.2.0");
     assertEquals(Set.of("1.2.0", "none"), deployment.versions());
   }
 
@@ -132,7 +132,7 @@ class StuckBundleIT {
             .formatted(deployment.vendorDatabase, deployment.vendorAccess()));
     CountingLoad.createTable(first);
     ServerProcess second = deployment.join();
-    awaitOutput(first, "server:list", "(?s) OK .* OK ");
+    first.awaitOutput("server:list", "(?s) OK .* OK ");
     return second;
   }
 
@@ -161,11 +161,6 @@ class StuckBundleIT {
         () ->
             ((HttpURLConnection) server.endpoint().toURL().openConnection()).getResponseCode()
                 == status);
-  }
-
-  private static void awaitOutput(ServerProcess server, String command, String regex)
-      throws Exception {
-    Workloads.await(regex, () -> Pattern.compile(regex).matcher(server.shell(command)).find());
   }
 
   private static void assertOutput(String output, String regex) {
