@@ -9,13 +9,10 @@ import io.stillpoint.bench.server.PostgresServer;
 import io.stillpoint.bench.server.Scratch;
 import io.stillpoint.bench.server.ServerKind;
 import io.stillpoint.bench.server.ServerProcess;
-import io.stillpoint.support.concurrent.Threads;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Measures the maximum request latency while a backend's bundle is replaced under load. That
@@ -25,7 +22,6 @@ final class BundleUpdateBenchmark {
   private static final int UPDATES = 10;
   private static final int PARTITIONS = 200;
   private static final Duration WARM_UP = Duration.ofSeconds(20);
-  private static final Duration RUN = Duration.ofSeconds(15);
   private static final int MAX_PAUSE_MILLIS = 2000;
 
   private BundleUpdateBenchmark() {}
@@ -75,16 +71,11 @@ final class BundleUpdateBenchmark {
       for (int i = 1; i <= UPDATES; i++) {
         Path jar =
             ServerKind.copyModifiedBundle("", backend, folder.resolve(backend + "-" + i + ".jar"));
-        FutureTask<Wrk.Result> load = new FutureTask<>(() -> wrk.run(RUN));
-        Threads.start("wrk", load);
-        // wrk does not signal its first request, so give it time to start.
-        TimeUnit.SECONDS.sleep(2);
-        List<String> output = server.shell().run("backend:update", jar.toString());
-        if (load.isDone()) {
-          throw new IOException("The update outlasted the load: " + output);
-        }
+        List<String> output = new ArrayList<>();
+        Wrk.Result result =
+            wrk.runDuring(
+                () -> output.addAll(server.shell().run("backend:update", jar.toString())));
         report.line("%s", output.get(output.size() - 1));
-        Wrk.Result result = load.get();
         maxMillis = Math.max(maxMillis, result.maxMillis());
         report.line("update %d: slowest request %.0f ms; %s", i, result.maxMillis(), result);
       }

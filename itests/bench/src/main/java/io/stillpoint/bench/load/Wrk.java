@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,6 +28,7 @@ public record Wrk(URI endpoint, String operation, int partitions) {
           "RESULT requests=(\\d+) micros=(\\d+) bytes=(\\d+) failed=(\\d+) p50=(\\d+) p99=(\\d+)"
               + " max=(\\d+) sent=(\\d+)");
   private static final Pattern WROTE = Pattern.compile("WROTE (\\d+) (\\w+) (\\d+)");
+  private static final int CONNECTIONS = 32;
   private static final AtomicInteger RUN_IDS = new AtomicInteger(100_000);
 
   private static final Path SCRIPT =
@@ -95,7 +98,31 @@ public record Wrk(URI endpoint, String operation, int partitions) {
    * @throws IOException if wrk or any request fails
    */
   public Result run(Duration time) throws IOException, InterruptedException {
-    Result result = run(time, 32, newRunId());
+    return requireSuccess(run(time, CONNECTIONS, newRunId()));
+  }
+
+  /**
+   * Like {@link #run(Duration)}, from two seconds before an action until two seconds after it. The
+   * margins are needed because wrk signals neither its first request nor those still unanswered.
+   */
+  public Result runDuring(Callable<?> action) throws Exception {
+    Process process = start(Duration.ofMinutes(5), CONNECTIONS, newRunId());
+    try {
+      TimeUnit.SECONDS.sleep(2);
+      action.call();
+      TimeUnit.SECONDS.sleep(2);
+      if (!process.isAlive()) {
+        throw new IOException("The load ended before the action.");
+      }
+      // Only this signal makes wrk print its statistics.
+      new ProcessBuilder("sh", "-c", "kill -INT " + process.pid()).start().waitFor();
+      return requireSuccess(awaitResult(process));
+    } finally {
+      process.destroy();
+    }
+  }
+
+  private Result requireSuccess(Result result) throws IOException {
     if (result.failed() > 0 || result.succeeded() == 0) {
       throw new IOException(
           "%s: %d requests failed and %d succeeded"
@@ -112,6 +139,10 @@ public record Wrk(URI endpoint, String operation, int partitions) {
    */
   public Result run(Duration time, int connections, String runId)
       throws IOException, InterruptedException {
+    return awaitResult(start(time, connections, runId));
+  }
+
+  private Process start(Duration time, int connections, String runId) throws IOException {
     List<String> command =
         List.of(
             "wrk",
@@ -127,7 +158,10 @@ public record Wrk(URI endpoint, String operation, int partitions) {
             operation,
             Integer.toString(partitions),
             runId);
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    return new ProcessBuilder(command).redirectErrorStream(true).start();
+  }
+
+  private static Result awaitResult(Process process) throws IOException, InterruptedException {
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     int status = process.waitFor();
     Matcher result = RESULT.matcher(output);
