@@ -210,22 +210,23 @@ final class ConnectionFactory implements DataSource {
     Connection connection = logIn(primaries.hostsInOrder(), PreferQueryMode.EXTENDED);
     try (Statement statement = connection.createStatement()) {
       // Not sent as startup parameters, which PgBouncer rejects or discards.
-      statement.execute(
+      String settings =
           String.join(
               "; ",
               "SET search_path = '" + address.schema() + "'",
               PLANNER_OPTIONS,
               NO_IDLE_TIMEOUTS,
-              KEEPALIVES));
-      statement.execute(DURABILITY_AND_ISOLATION);
+              KEEPALIVES,
+              DURABILITY_AND_ISOLATION,
+              NO_TRANSACTION_TIMEOUT);
       try {
-        statement.execute(NO_TRANSACTION_TIMEOUT + "; " + DETECT_DEAD_CLIENT);
+        statement.execute(settings + "; " + DETECT_DEAD_CLIENT);
       } catch (SQLException e) {
         if (!SqlErrors.isInvalidValue(e)) {
           throw e;
         }
-        // The unsupported setting rolled back both statements.
-        statement.execute(NO_TRANSACTION_TIMEOUT);
+        // The unsupported setting rolled back the others.
+        statement.execute(settings);
       }
       return connection;
     } catch (SQLException e) {
