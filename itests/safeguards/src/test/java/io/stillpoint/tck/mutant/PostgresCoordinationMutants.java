@@ -25,10 +25,7 @@ final class PostgresCoordinationMutants {
                 "synchronous commit is not enforced",
                 "io.stillpoint.postgres.database.ConnectionFactoryTest#enforcesSynchronousCommit",
                 "DDB-12/synchronous")
-            .edit(
-                "database/ConnectionFactory.java",
-                "statement.execute(DURABILITY_AND_ISOLATION);",
-                ""),
+            .edit("database/ConnectionFactory.java", "DURABILITY_AND_ISOLATION,", ""),
         Mutant.ofPostgres(
                 "sources are read without a lock",
                 ROW_LOCKING + "sourceUpdateWaitsForPublication",
