@@ -57,6 +57,11 @@ public interface InstanceControl {
   /** Returns the instances that a bundle has registered, ordered by name. */
   List<Instance> instances(long bundleId);
 
+  /** Returns the names of a bundle's instances that serve, in order. */
+  default List<String> serving(long bundleId) {
+    return instances(bundleId).stream().filter(Instance::isServing).map(Instance::name).toList();
+  }
+
   /** Waits until the named instances of a bundle serve, and returns those that did not in time. */
   List<String> awaitServing(long bundleId, List<String> names, Duration timeout)
       throws InterruptedException;

@@ -52,8 +52,7 @@ public final class DirectoryInstanceControl implements InstanceControl {
     directory.services().addListener(listener);
     try {
       while (true) {
-        List<String> serving =
-            instances(bundleId).stream().filter(Instance::isServing).map(Instance::name).toList();
+        List<String> serving = serving(bundleId);
         if (serving.containsAll(names)
             || !changes.tryAcquire(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
           return names.stream().filter(name -> !serving.contains(name)).toList();

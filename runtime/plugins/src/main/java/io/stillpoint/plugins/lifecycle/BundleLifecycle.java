@@ -131,7 +131,7 @@ final class BundleLifecycle {
   }
 
   List<String> serving(Bundle bundle) {
-    return instances(bundle, Instance::isServing);
+    return engine.serving(bundle.getBundleId());
   }
 
   /**

@@ -62,7 +62,7 @@ public final class Probation {
 
   /** Returns the recent calls of each serving instance, for comparison with the next version. */
   public Map<String, CallCounts> baseline(Bundle bundle) {
-    List<String> serving = serving(bundle);
+    List<String> serving = engine.serving(bundle.getBundleId());
     // If none serves, the new version has to bring them back before it has proved anything.
     return (serving.isEmpty() ? instances(bundle) : serving)
         .stream().collect(Collectors.toMap(name -> name, name -> statistics.read(name).recent()));
@@ -95,7 +95,7 @@ public final class Probation {
     } else if (!backend.isActive()) {
       return new PluginStanding.NotRun("The bundle is stopped on this server.");
     } else if (update.isEmpty()) {
-      return serving(backend.bundle()).isEmpty()
+      return engine.serving(backend.bundle().getBundleId()).isEmpty()
           ? VersionWatch.NO_INSTANCE
           : new PluginStanding.Settled();
     }
@@ -219,13 +219,6 @@ public final class Probation {
     Stream<String> registered =
         engine.instances(bundle.getBundleId()).stream().map(InstanceControl.Instance::name);
     return Stream.concat(configured, registered).distinct().toList();
-  }
-
-  private List<String> serving(Bundle bundle) {
-    return engine.instances(bundle.getBundleId()).stream()
-        .filter(InstanceControl.Instance::isServing)
-        .map(InstanceControl.Instance::name)
-        .toList();
   }
 
   private static void audit(
