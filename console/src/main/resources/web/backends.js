@@ -52,6 +52,7 @@ function backendCard(instance, forms) {
   const definition = forms?.instances.find((each) => each.name === summary.instance);
   return card(name(summary), [forms && instanceButtons(forms, summary.instance), status(summary)],
     summary.reason && notice('bad', summary.reason),
+    ...(details?.warnings ?? []).map((warning) => notice('warn', warning)),
     facts([['Bundle', summary.bundle || format.UNKNOWN], ['Owner', owners(definition)]]),
     details && facts([
       ...Object.entries(METERS).map(([label, view]) => [label, view(instance)]),

@@ -81,7 +81,9 @@ class BackendCommandsTest {
             List.of("swap of Music"),
             List.of("backfill of Cities"),
             Duration.ofMillis(250),
-            gauges);
+            gauges,
+            Optional.empty(),
+            List.of());
     TestShell shell = shell(Map.of("describe", details));
     shell.assertPrints(
         "instance:info pg", "Calls in flight: 3 of 64\nFree snapshot permits: 2 of 4\n");

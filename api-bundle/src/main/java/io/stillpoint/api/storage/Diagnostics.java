@@ -1,6 +1,7 @@
 package io.stillpoint.api.storage;
 
 import java.util.List;
+import java.util.Optional;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -14,6 +15,23 @@ public interface Diagnostics {
 
   /** Returns the current values of backend-specific metrics. Must return promptly. */
   default List<Gauge> gauges() {
+    return List.of();
+  }
+
+  /**
+   * Returns the address of the database server that currently takes this instance's writes, if
+   * there is a single one and it is known. Must not block.
+   */
+  default Optional<String> primary() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns what needs an operator's attention although the instance serves, such as another
+   * session's lock that blocks requests. Each text gives the cause and the remedy, and contains no
+   * secret, item or query. The server's health warns until the list is empty. Must not block.
+   */
+  default List<String> warnings() {
     return List.of();
   }
 

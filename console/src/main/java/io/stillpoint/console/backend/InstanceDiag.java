@@ -10,6 +10,8 @@ import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.BackendDetails;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.BackendSummary.Status;
 import io.stillpoint.engine.admin.Backends;
@@ -53,6 +55,8 @@ public final class InstanceDiag extends ReadOnlyCommand {
       String instance,
       String status,
       Optional<String> reason,
+      Optional<String> primary,
+      List<String> warnings,
       String bundle,
       Optional<ConfiguredInstance> configuration,
       List<String> componentProblems,
@@ -77,8 +81,11 @@ public final class InstanceDiag extends ReadOnlyCommand {
     String status = Formats.names(statuses.stream().map(Status::name).toList());
     Optional<String> reason =
         registered.stream().flatMap(each -> each.reason().stream()).findFirst();
-    String advice =
-        reason.isEmpty() ? "None. The instance is serving." : adviceForProblem(statuses);
+    Optional<BackendDetails> details =
+        statuses.contains(Status.SERVING) ? describe() : Optional.empty();
+    Optional<String> primary = details.flatMap(BackendDetails::primary);
+    List<String> warnings = details.map(BackendDetails::warnings).orElse(List.of());
+    String advice = reason.isEmpty() ? adviceWhileServing(warnings) : adviceForProblem(statuses);
     for (BackendBundle backend : bundles.all()) {
       for (ConfiguredInstance configured : bundles.configured(backend)) {
         if (configured.instance().equals(instance)) {
@@ -87,6 +94,8 @@ public final class InstanceDiag extends ReadOnlyCommand {
               instance,
               status,
               reason,
+              primary,
+              warnings,
               backend.title() + ", " + backend.state(),
               Optional.of(configured),
               problems,
@@ -98,7 +107,30 @@ public final class InstanceDiag extends ReadOnlyCommand {
       throw unknownInstance(bundles);
     }
     return new Diagnosis(
-        instance, status, reason, registered.get(0).bundle(), Optional.empty(), List.of(), advice);
+        instance,
+        status,
+        reason,
+        primary,
+        warnings,
+        registered.get(0).bundle(),
+        Optional.empty(),
+        List.of(),
+        advice);
+  }
+
+  /** Returns empty if the instance has stopped since it was listed. */
+  private Optional<BackendDetails> describe() {
+    try {
+      return Optional.of(require(backendService).describe(instance));
+    } catch (AdminException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static String adviceWhileServing(List<String> warnings) {
+    return warnings.isEmpty()
+        ? "None. The instance is serving."
+        : "Follow the warnings above. Each ends when its cause does.";
   }
 
   private static String adviceForProblem(List<Status> statuses) {
@@ -147,7 +179,9 @@ public final class InstanceDiag extends ReadOnlyCommand {
             .field("Instance", diagnosis.instance())
             .field("Status", diagnosis.status())
             .field("Reason", diagnosis.reason())
-            .field("Bundle", diagnosis.bundle());
+            .field("Primary", diagnosis.primary());
+    diagnosis.warnings().forEach(warning -> fields.field("Warning", warning));
+    fields.field("Bundle", diagnosis.bundle());
     diagnosis
         .configuration()
         .ifPresent(

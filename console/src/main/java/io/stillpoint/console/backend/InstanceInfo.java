@@ -47,6 +47,7 @@ public final class InstanceInfo extends ReadOnlyCommand {
             .field("Bundle", summary.bundle())
             .field("Status", summary.status().name())
             .field("Reason", summary.reason())
+            .field("Primary", details.primary())
             .field("Home instance", Formats.yesNo(summary.home()))
             .field("Durable", Formats.yesNo(summary.durable()))
             .field("Scan order", summary.scanOrder())

@@ -64,6 +64,9 @@ public final class ServerMetrics {
     metrics.add(
         new Metric(
             "backend_calls_limit", "Maximum calls in flight", labels, details.concurrency()));
+    metrics.add(
+        new Metric(
+            "backend_warnings", "Warnings about the database", labels, details.warnings().size()));
     metrics.add(new Metric("backend_permits", "Snapshot permits", labels, details.permits()));
     metrics.add(new Metric("backend_slots", "Long-operation slots", labels, details.slots()));
     details

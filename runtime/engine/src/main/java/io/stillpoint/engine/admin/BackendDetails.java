@@ -3,6 +3,7 @@ package io.stillpoint.engine.admin;
 import io.stillpoint.api.storage.Gauge;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -27,6 +28,8 @@ import java.util.OptionalLong;
  * @param slotWaiters describes the jobs that wait for a slot, in the order of their turns
  * @param controlPlaneDelay the minimum time that creating, updating or deleting a table takes
  * @param gauges backend-specific measurements
+ * @param primary the address of the database server that takes the writes, if the backend names one
+ * @param warnings what the backend wants an operator to attend to, although it serves
  */
 public record BackendDetails(
     BackendSummary summary,
@@ -45,10 +48,13 @@ public record BackendDetails(
     List<String> slotHolders,
     List<String> slotWaiters,
     Duration controlPlaneDelay,
-    List<Gauge> gauges) {
+    List<Gauge> gauges,
+    Optional<String> primary,
+    List<String> warnings) {
   public BackendDetails {
     slotHolders = List.copyOf(slotHolders);
     slotWaiters = List.copyOf(slotWaiters);
     gauges = List.copyOf(gauges);
+    warnings = List.copyOf(warnings);
   }
 }

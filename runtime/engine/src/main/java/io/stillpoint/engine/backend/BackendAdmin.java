@@ -2,6 +2,7 @@ package io.stillpoint.engine.backend;
 
 import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Diagnostics;
 import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.AdminException;
@@ -12,6 +13,7 @@ import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.protocol.error.ServiceException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import org.osgi.framework.Bundle;
@@ -73,9 +75,14 @@ public final class BackendAdmin implements Backends {
     InstanceProperties properties = state.properties();
     Limits limits = null;
     List<Gauge> gauges = List.of();
+    Optional<String> primary = Optional.empty();
+    List<String> warnings = List.of();
     try (Lease<StorageEngine> lease = directory.lease(instance)) {
+      Diagnostics diagnostics = lease.service().diagnostics();
+      primary = diagnostics.primary();
+      warnings = diagnostics.warnings();
       limits = lease.service().limits();
-      gauges = lease.service().diagnostics().gauges();
+      gauges = diagnostics.gauges();
     } catch (ServiceException | StorageException e) {
       LOG.debug("Cannot read the limits of '{}'", instance, e);
     }
@@ -98,7 +105,9 @@ public final class BackendAdmin implements Backends {
         holders,
         directory.budget().waiters(instance),
         properties.controlPlaneDelay(),
-        gauges);
+        gauges,
+        primary,
+        warnings);
   }
 
   private static BackendSummary.Status status(InstanceState state) {

@@ -431,6 +431,16 @@ public final class GuardedStorage implements StorageEngine {
       }
 
       @Override
+      public Optional<String> primary() {
+        return storage.diagnostics().primary();
+      }
+
+      @Override
+      public List<String> warnings() {
+        return storage.diagnostics().warnings();
+      }
+
+      @Override
       public void retryDrops() {
         storage.diagnostics().retryDrops();
       }
