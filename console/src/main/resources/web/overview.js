@@ -56,7 +56,7 @@ function operations({ counts }) {
 /** Compares the servers, those with problems first. A lone server needs no list. */
 function servers() {
   const { servers: all = [], problem } = use('servers').data ?? {};
-  const rate = (server) => (server.health === 'UNREACHABLE' ? null : server.activity.requestsPerSecond);
+  const rate = (server) => (['UNREACHABLE', 'UNKNOWN'].includes(server.health) ? null : server.activity.requestsPerSecond);
   const total = all.reduce((sum, server) => sum + (rate(server) ?? 0), 0);
   const rows = [...all].sort((a, b) => (a.health === 'OK') - (b.health === 'OK'));
   return all.length > 1 && card('Servers', `${format.rate(total)} requests per second to tables`,

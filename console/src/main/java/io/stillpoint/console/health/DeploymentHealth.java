@@ -76,10 +76,6 @@ public final class DeploymentHealth {
   }
 
   private static List<CheckResult> findingsOf(Servers.Summary server) {
-    if (server.isUnreachable()) {
-      // The check "servers" reports that, and its findings are outdated.
-      return List.of();
-    }
     return server.activity().findings().stream()
         .map(
             each ->

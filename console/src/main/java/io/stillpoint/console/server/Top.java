@@ -79,7 +79,6 @@ public final class Top extends ReadOnlyCommand {
           ? List.of()
           : serverService.stream()
               .flatMap(servers -> servers.others().stream())
-              .filter(server -> !server.isUnreachable())
               .map(Servers.Summary::activity)
               .toList();
     } catch (AdminException e) {

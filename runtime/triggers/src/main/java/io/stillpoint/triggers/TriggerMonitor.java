@@ -54,7 +54,7 @@ public final class TriggerMonitor implements HealthCheck, MetricSource {
             trigger ->
                 new Metric(
                     "trigger_lag_seconds",
-                    "Age of the oldest record that a trigger has read but not delivered",
+                    "Age of a trigger's oldest undelivered record, or the time for which no server has run it",
                     Map.of(
                         "trigger",
                         trigger.id(),

@@ -79,9 +79,19 @@ record TriggerStatus(
         worst.state(),
         shards.stream().mapToLong(ShardState::delivered).sum(),
         shards.stream().mapToLong(ShardState::deadLetters).sum(),
-        lag,
+        worst.state() == State.ENDED ? lag : Collections.max(List.of(lag, unattendedTime())),
         Problem.join(
             rollbacks.isEmpty() ? Optional.empty() : Optional.of(ROLLED_BACK + " Run recover."),
             explain.apply(problem)));
+  }
+
+  /**
+   * Returns for how long no server has run the trigger, or zero if one does. The last checkpoint
+   * says nothing about the writes of that time.
+   */
+  private Duration unattendedTime() {
+    return job.map(JobReport::idle)
+        .filter(idle -> idle.compareTo(TriggerJobs.LEASE) >= 0)
+        .orElse(Duration.ZERO);
   }
 }

@@ -21,6 +21,13 @@ public record Progress(long done, long total, Duration elapsed) {
     return elapsed.isZero() ? 0 : Math.round(done * NANOS_PER_SECOND / elapsed.toNanos());
   }
 
+  /**
+   * Returns the counts alone. The rate of a stalled job would promise an end that is not coming.
+   */
+  public Progress withoutRate() {
+    return new Progress(done, total, Duration.ZERO);
+  }
+
   /** Estimates the remaining time from the average rate; empty if the total or rate is unknown. */
   public OptionalLong secondsLeft() {
     long rate = perSecond();

@@ -17,7 +17,11 @@ public interface Servers {
     WARNING,
     FAILED,
     /** The server has not reported for 15 seconds. */
-    UNREACHABLE
+    UNREACHABLE,
+    /**
+     * The last report is over 30 seconds old, but the fault may be here or in the metadata store.
+     */
+    UNKNOWN
   }
 
   /**
@@ -30,6 +34,8 @@ public interface Servers {
    * @param masterKeys the fingerprints of the master keys that the server can read
    * @param lastContact by that server's clock
    * @param self whether this is the server that answers
+   * @param activity has no findings or traffic if the health is {@code UNREACHABLE} or {@code
+   *     UNKNOWN}
    */
   record Summary(
       String id,
@@ -85,10 +91,7 @@ public interface Servers {
   /** Lists the other servers by ID. A server leaves the list when it shuts down or is dismissed. */
   List<Summary> others();
 
-  /**
-   * Returns the last result of {@link #others}, which a server asks for every 10 seconds. Does not
-   * block.
-   */
+  /** Like {@link #others}, but from the reports that this server has last read. Does not block. */
   List<Summary> lastKnownOthers();
 
   /**

@@ -19,6 +19,7 @@ import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.deployment.Sightings.Sighting;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.support.coordination.EpochMark;
 import java.time.Duration;
 import java.time.Instant;
@@ -114,13 +115,24 @@ public final class ServerRegistry {
     }
   }
 
-  /** Another server's last report, and for how long this server has waited for the next. */
-  public record Peer(Report report, Duration silence) {
+  /**
+   * Another server's last report.
+   *
+   * @param firstSeen the {@link EngineClock#nanoTime} at which this server first read the report
+   * @param silence for how long this server has waited for the next, while it could report itself
+   */
+  public record Peer(Report report, long firstSeen, Duration silence) {
+    /** Returns how old the report is at least. Unlike the silence, this grows during an outage. */
+    public Duration age(EngineClock clock) {
+      return Duration.ofNanos(clock.nanoTime() - firstSeen);
+    }
+
     public boolean live() {
       return silence.compareTo(MAX_SILENCE) < 0;
     }
   }
 
+  private final EngineClock clock;
   private final Metadata metadata;
   private final String id;
   private final Sightings sightings = new Sightings();
@@ -134,6 +146,7 @@ public final class ServerRegistry {
       @Reference Metadata metadata,
       @Reference ServerFolder folder,
       @Reference LocalState state) {
+    clock = backends.clock();
     this.metadata = metadata;
     LocalState.Section<Optional<String>> saved = state.text("server");
     LocalState.Section<FolderPlace> lastPlace =
@@ -221,19 +234,19 @@ public final class ServerRegistry {
   }
 
   private static List<Peer> toPeers(List<Sighting> others) {
-    return others.stream().map(other -> new Peer(decode(other.row()), other.silence())).toList();
+    return others.stream()
+        .map(other -> new Peer(decode(other.row()), other.firstSeen(), other.silence()))
+        .toList();
   }
 
   /** Returns the reports of the other live servers, or none if only this one has the store open. */
   public List<Report> running(Deadline deadline) {
-    return isAlone(deadline)
-        ? List.of()
-        : others(deadline).stream().filter(Peer::live).map(Peer::report).toList();
+    return livePeers(deadline).stream().map(Peer::report).toList();
   }
 
-  /** Returns the latest time that another server has reported, or empty if this one runs alone. */
-  public Optional<Instant> latestOtherClock(Deadline deadline) {
-    return running(deadline).stream().map(Report::contact).max(Instant::compareTo);
+  /** Like {@link #running}, but also tells how old each report is. */
+  public List<Peer> livePeers(Deadline deadline) {
+    return isAlone(deadline) ? List.of() : others(deadline).stream().filter(Peer::live).toList();
   }
 
   /** Returns the other servers' reports as this one last read them. Does not block. */
@@ -255,7 +268,7 @@ public final class ServerRegistry {
               .toList();
       // A server that starts alone need not wait to learn that the reports are left over.
       boolean leftOver = !sightings.hasLooked() && !lease.service().hasOtherServers(deadline);
-      return sightings.update(rows, leftOver ? MAX_SILENCE : Duration.ZERO);
+      return sightings.update(rows, clock.nanoTime(), leftOver ? MAX_SILENCE : Duration.ZERO);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.deployment;
 
 import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,10 +14,19 @@ final class Sightings {
   /**
    * A report as this server last saw it.
    *
+   * @param firstSeen the {@link EngineClock#nanoTime} after the first read of this report
    * @param inherited whether the report is unchanged since this server first looked, or since
    *     {@link #inheritAll}
    */
-  record Sighting(VersionedRow row, Duration silence, boolean inherited) {}
+  record Sighting(VersionedRow row, long firstSeen, Duration silence, boolean inherited) {
+    Sighting asInherited() {
+      return new Sighting(row, firstSeen, silence, true);
+    }
+
+    Sighting plusSilence(Duration time) {
+      return new Sighting(row, firstSeen, silence.plus(time), inherited);
+    }
+  }
 
   private Map<String, Sighting> byServer = new LinkedHashMap<>();
   private boolean hasLooked;
@@ -38,15 +48,19 @@ final class Sightings {
   /**
    * Compares the current reports with the previous ones.
    *
+   * @param now the {@link EngineClock#nanoTime} after the rows were read
    * @param initialSilence what to assume if this is the first look
    */
-  synchronized List<Sighting> update(List<VersionedRow> rows, Duration initialSilence) {
+  synchronized List<Sighting> update(List<VersionedRow> rows, long now, Duration initialSilence) {
     Map<String, Sighting> current = new LinkedHashMap<>();
     for (VersionedRow row : rows) {
-      Sighting last = hasLooked ? byServer.get(row.key()) : new Sighting(row, initialSilence, true);
+      Sighting last =
+          hasLooked ? byServer.get(row.key()) : new Sighting(row, now, initialSilence, true);
       Sighting next =
-          last != null && last.row().equals(row) ? last : new Sighting(row, Duration.ZERO, false);
-      current.put(row.key(), inheritsAll ? new Sighting(row, next.silence(), true) : next);
+          last != null && last.row().equals(row)
+              ? last
+              : new Sighting(row, now, Duration.ZERO, false);
+      current.put(row.key(), inheritsAll ? next.asInherited() : next);
     }
     byServer = current;
     hasLooked = true;
@@ -55,7 +69,6 @@ final class Sightings {
   }
 
   synchronized void addSilence(Duration time) {
-    byServer.replaceAll(
-        (server, last) -> new Sighting(last.row(), last.silence().plus(time), last.inherited()));
+    byServer.replaceAll((server, last) -> last.plusSilence(time));
   }
 }

@@ -10,7 +10,6 @@ import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.admin.Progress;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -103,7 +102,7 @@ public final class JobDescription {
         table,
         current,
         stalled,
-        stalled ? withoutRate(latest) : shown(latest, current),
+        stalled ? latest.withoutRate() : shown(latest, current),
         progress == null ? report.bytes() : bytes,
         requireNonNullElse(startedAt, report.startedAt()),
         finished ? known.description() : report.explain(known.description()),
@@ -142,11 +141,6 @@ public final class JobDescription {
       return RunnerState.STOPPING;
     }
     return job.generation() == 0 && state.stage() == Stage.RUNNING ? Stage.QUEUED : state;
-  }
-
-  /** The average rate of a stalled job would promise an end that is not coming. */
-  private static Progress withoutRate(Progress progress) {
-    return new Progress(progress.done(), progress.total(), Duration.ZERO);
   }
 
   /** Drops the total of a finished job, which would otherwise show a time left. */

@@ -96,7 +96,7 @@ public final class ServerAdmin implements Servers {
   private volatile Health lastHealth =
       new Health(Status.FAILED, List.of(new Finding("startup", true, "The server is starting.")));
 
-  private volatile List<Summary> lastKnownOthers = List.of();
+  private volatile List<Peer> lastRead = List.of();
 
   /** The instances in the last report, or null before the first. Changed while synchronized. */
   private volatile @Nullable Map<String, Reach> reported;
@@ -161,14 +161,17 @@ public final class ServerAdmin implements Servers {
 
   @Override
   public List<Summary> lastKnownOthers() {
-    return lastKnownOthers;
+    return summarize(lastRead);
   }
 
   private List<Summary> readOthers() {
-    List<Summary> others =
-        servers.others(Deadline.after(TIMEOUT)).stream().map(ServerReports::toSummary).toList();
-    lastKnownOthers = others;
-    return others;
+    List<Peer> others = servers.others(Deadline.after(TIMEOUT));
+    lastRead = others;
+    return summarize(others);
+  }
+
+  private List<Summary> summarize(List<Peer> peers) {
+    return peers.stream().map(peer -> ServerReports.toSummary(peer, backends.clock())).toList();
   }
 
   @Override
@@ -198,7 +201,7 @@ public final class ServerAdmin implements Servers {
             throw stillRunning(id);
           }
           readOthers();
-          return ServerReports.toSummary(peer);
+          return ServerReports.toSummary(peer, backends.clock());
         });
   }
 
@@ -280,7 +283,9 @@ public final class ServerAdmin implements Servers {
   }
 
   private void exchangeReports(Report own, Deadline deadline) {
-    readiness.heartbeatSucceeded(servers.heartbeat(own, deadline), failingInstances());
+    List<Peer> others = servers.heartbeat(own, deadline);
+    lastRead = others;
+    readiness.heartbeatSucceeded(others, failingInstances());
   }
 
   /** Returns whether the report was made. */

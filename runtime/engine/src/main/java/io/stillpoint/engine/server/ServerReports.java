@@ -1,17 +1,24 @@
 package io.stillpoint.engine.server;
 
 import io.stillpoint.engine.admin.CallCounts;
+import io.stillpoint.engine.admin.Servers.Activity;
 import io.stillpoint.engine.admin.Servers.Status;
 import io.stillpoint.engine.admin.Servers.Summary;
 import io.stillpoint.engine.deployment.ServerDetails;
 import io.stillpoint.engine.deployment.ServerRegistry.Peer;
 import io.stillpoint.engine.deployment.ServerRegistry.Reach;
 import io.stillpoint.engine.deployment.ServerRegistry.Report;
+import io.stillpoint.engine.time.EngineClock;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /** Converts between a server's summary and its report in the metadata store. */
 final class ServerReports {
+  /** The age from which a report no longer describes the present. */
+  private static final Duration MAX_AGE = Duration.ofSeconds(30);
+
   private ServerReports() {}
 
   static Report toReport(
@@ -39,7 +46,18 @@ final class ServerReports {
         .orElse(Status.WARNING);
   }
 
-  static Summary toSummary(Peer peer) {
+  /** Describes another server. Its health and traffic come only from a recent report. */
+  static Summary toSummary(Peer peer, EngineClock clock) {
+    ServerDetails details = peer.report().details();
+    if (peer.live() && peer.age(clock).compareTo(MAX_AGE) < 0) {
+      return toSummary(peer, health(details.health()), details.activity());
+    }
+    Activity onlySettings =
+        new Activity(List.of(), details.activity().settings(), 0, List.of(), List.of());
+    return toSummary(peer, peer.live() ? Status.UNKNOWN : Status.UNREACHABLE, onlySettings);
+  }
+
+  private static Summary toSummary(Peer peer, Status health, Activity activity) {
     ServerDetails details = peer.report().details();
     return new Summary(
         peer.report().id(),
@@ -47,10 +65,10 @@ final class ServerReports {
         details.address(),
         details.version(),
         details.bundles(),
-        peer.live() ? health(details.health()) : Status.UNREACHABLE,
+        health,
         details.masterKeys(),
         peer.report().contact(),
         false,
-        details.activity());
+        activity);
   }
 }

@@ -35,6 +35,7 @@ class PeerComparisonTest {
             instances,
             Stream.of(shared).collect(Collectors.toMap(name -> name, name -> CallCounts.NONE)),
             null),
+        0,
         Duration.ZERO);
   }
 
@@ -75,7 +76,7 @@ class PeerComparisonTest {
 
   @Test
   void disregardsSilentPeer() {
-    Peer silent = new Peer(serving(0).report(), Duration.ofSeconds(9));
+    Peer silent = new Peer(serving(0).report(), 0, Duration.ofSeconds(9));
     assertEquals(Optional.empty(), compare(MISSING, serving(0), silent));
   }
 

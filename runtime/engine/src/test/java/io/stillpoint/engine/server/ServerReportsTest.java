@@ -40,7 +40,32 @@ class ServerReportsTest {
     beat(1);
     Summary other = server("other", Duration.ZERO);
     servers.put(ServerReports.toReport(other, Map.of(), Map.of()), deadline());
-    assertEquals(other, ServerReports.toSummary(servers.others(deadline()).get(0)));
+    assertEquals(other, ServerReports.toSummary(servers.others(deadline()).get(0), engine.clock));
+  }
+
+  @Test
+  @Tag("HA-1")
+  void showsNoFindingsOrTrafficOfSilentServer() {
+    join("other");
+    beat(5);
+    assertOutdated(Status.UNREACHABLE, servers.others(deadline()).get(0));
+  }
+
+  @Test
+  @Tag("HA-1")
+  void stopsShowingReportThatItCannotReadAgain() {
+    join("other");
+    Peer lastRead = servers.others(deadline()).get(0);
+    engine.clock.advance(Duration.ofSeconds(30));
+    assertOutdated(Status.UNKNOWN, lastRead);
+  }
+
+  private void assertOutdated(Status expected, Peer peer) {
+    Summary shown = ServerReports.toSummary(peer, engine.clock);
+    assertEquals(expected, shown.health());
+    assertEquals(
+        new Servers.Activity(List.of(), Map.of("default", "1f"), 0, List.of(), List.of()),
+        shown.activity());
   }
 
   @Test

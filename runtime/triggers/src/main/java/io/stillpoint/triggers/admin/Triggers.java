@@ -70,7 +70,8 @@ public interface Triggers {
    * A trigger as of its last checkpoint.
    *
    * @param id also that of its job
-   * @param lag the age of the oldest record that has been read but not delivered; zero without one
+   * @param lag the age of the oldest record that has been read but not delivered; zero without one.
+   *     While no server runs the trigger, at least the time since one did
    * @param problem what an operator should know, or empty
    */
   record Summary(

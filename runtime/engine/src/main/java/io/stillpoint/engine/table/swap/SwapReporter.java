@@ -16,6 +16,7 @@ import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.UnavailableInstances;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
@@ -61,6 +62,8 @@ final class SwapReporter {
     String serving = registration.map(TableRegistration::instance).orElse(member.source());
     Optional<String> loss = lossOf(record, member);
     boolean moving = record.state() == State.MOVING || record.state() == State.ABORTING;
+    Optional<JobReport> job = working ? jobOf(record) : Optional.empty();
+    Progress reported = progressOf(record, member);
     return new SwapSummary(
         record.id(),
         record.account(),
@@ -69,7 +72,7 @@ final class SwapReporter {
         moving ? member.target() : member.peerOf(serving),
         stateOf(record),
         working ? Optional.of(member.phase()) : Optional.empty(),
-        progressOf(record, member),
+        job.filter(JobReport::isStalled).isPresent() ? reported.withoutRate() : reported,
         record.cutovers(),
         progress.items,
         progress.bytes,
@@ -83,7 +86,7 @@ final class SwapReporter {
         loss.or(
             () ->
                 Problem.join(
-                    problem(record), working ? overrun(member, progress) : Optional.empty())),
+                    problem(record, job), working ? overrun(member, progress) : Optional.empty())),
         needsRecovery(record) ? List.of() : actionsOf(record));
   }
 
@@ -150,16 +153,15 @@ final class SwapReporter {
         : Optional.empty();
   }
 
-  private Optional<String> problem(SwapRecord record) {
+  private static Optional<String> problem(SwapRecord record, Optional<JobReport> job) {
     Optional<String> known = Problem.join(record.problem(), record.waitReason());
-    if (record.state().isSettled()) {
-      return known;
-    }
+    return job.map(report -> report.explain(known)).orElse(known);
+  }
+
+  private Optional<JobReport> jobOf(SwapRecord record) {
     return monitor.unfinished(SwapJobs.QUEUE).stream()
         .filter(report -> SwapJobs.keyOf(report.job()).equals(record.key()))
-        .findAny()
-        .map(report -> report.explain(known))
-        .orElse(known);
+        .findAny();
   }
 
   private OptionalLong changedKeys(String instance, Member member) {

@@ -3,12 +3,13 @@ package io.stillpoint.engine.table.ttl;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
+import io.stillpoint.engine.deployment.ServerRegistry.Peer;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,7 @@ final class ClockCheck {
 
   private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
 
-  private record Reading(Optional<Instant> otherClock, Countdown expiry) {}
+  private record Reading(List<Peer> peers, Countdown expiry) {}
 
   private final EngineClock clock;
   private final ServerRegistry servers;
@@ -42,12 +43,18 @@ final class ClockCheck {
     if (reading == null || reading.expiry().hasPassed()) {
       reading =
           new Reading(
-              servers.latestOtherClock(TableData.defaultDeadline()), clock.after(REFRESH_INTERVAL));
+              servers.livePeers(TableData.defaultDeadline()), clock.after(REFRESH_INTERVAL));
       last = reading;
     }
-    if (reading.otherClock().filter(other -> now.isAfter(other.plus(MAX_LEAD))).isPresent()) {
+    List<Peer> peers = reading.peers();
+    if (!peers.isEmpty() && peers.stream().allMatch(peer -> isFarAheadOf(peer, now))) {
       throw new TransientException(
-          "This server deletes no items, because its clock is ahead of all others. See server:list.");
+          "This server deletes no items, because its clock is far ahead of the times that all others have reported. See server:list.");
     }
+  }
+
+  /** The peer's clock has kept running since its report, even if it could not make another. */
+  private boolean isFarAheadOf(Peer peer, Instant now) {
+    return now.isAfter(peer.report().contact().plus(peer.age(clock)).plus(MAX_LEAD));
   }
 }
