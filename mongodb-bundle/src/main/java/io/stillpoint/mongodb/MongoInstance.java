@@ -172,7 +172,8 @@ public final class MongoInstance extends RemoteInstance<MongoInstance.Session> {
                 this::limits,
                 settings.controlPlaneDelay(),
                 poller,
-                gauges),
+                gauges,
+                monitor::warnings),
             new MongoSnapshots(database, permits, steps));
     setSession(session);
     poller.start(session.storage().dropQueue());

@@ -261,7 +261,7 @@ class ConnectingTest {
     }
   }
 
-  private static Path keyFile(Path folder) throws Exception {
+  static Path keyFile(Path folder) throws Exception {
     return Files.setPosixFilePermissions(
         Files.writeString(folder.resolve("members"), "sharedkey"),
         PosixFilePermissions.fromString("rw-------"));

@@ -3,6 +3,7 @@ package io.stillpoint.mongodb.database;
 import static io.stillpoint.mongodb.database.Documents.document;
 
 import com.mongodb.ClientSessionOptions;
+import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.ReadConcern;
 import com.mongodb.ReadPreference;
@@ -165,6 +166,16 @@ public final class Database implements AutoCloseable {
         .getCollection(collection, BsonDocument.class)
         .find(filter)
         .into(new ArrayList<>());
+  }
+
+  /** Reads a server parameter. Returns empty if the user may not, or a router lacks it. */
+  Optional<Duration> secondsParameter(String name, Deadline deadline) {
+    try {
+      BsonDocument reply = runAdmin(null, document("getParameter", 1, name, 1), deadline);
+      return Optional.of(Duration.ofSeconds(reply.getNumber(name).longValue()));
+    } catch (MongoCommandException e) {
+      return Optional.empty();
+    }
   }
 
   /** Creates a collection with a chunk on each shard, unless it exists. */

@@ -2,7 +2,6 @@ package io.stillpoint.mongodb.database;
 
 import static io.stillpoint.mongodb.database.Documents.document;
 
-import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.connection.ServerDescription;
 import io.stillpoint.api.error.StorageException;
@@ -51,11 +50,13 @@ public final class DatabaseMonitor {
   private final Database database;
   private final Address address;
   private final TransactionReaper reaper;
+  private final OtherUsersCheck otherUsers;
 
   public DatabaseMonitor(Database database, Address address) {
     this.database = database;
     this.address = address;
     reaper = new TransactionReaper(database);
+    otherUsers = new OtherUsersCheck(database, address);
   }
 
   /**
@@ -86,7 +87,7 @@ public final class DatabaseMonitor {
                 throw new UnsupportedException(creationRefusal.get().recordEmptyDatabase());
               }
               requireLayout(call.deadline());
-              return historyWindow(call.deadline());
+              return database.secondsParameter(HISTORY_WINDOW, call.deadline());
             });
   }
 
@@ -158,14 +159,9 @@ public final class DatabaseMonitor {
         "The mongodb backend cannot use " + address.location() + ": " + reason);
   }
 
-  private Optional<Duration> historyWindow(Deadline deadline) {
-    try {
-      BsonDocument reply =
-          database.runAdmin(null, document("getParameter", 1, HISTORY_WINDOW, 1), deadline);
-      return Optional.of(Duration.ofSeconds(reply.getNumber(HISTORY_WINDOW).longValue()));
-    } catch (MongoCommandException e) {
-      return Optional.empty();
-    }
+  /** Returns what the last polls have found to warn of. Thread-safe, and does not block. */
+  public List<String> warnings() {
+    return otherUsers.warning().stream().toList();
   }
 
   /**
@@ -193,6 +189,7 @@ public final class DatabaseMonitor {
                       }
                       return null;
                     }));
+    otherUsers.poll();
   }
 
   /**

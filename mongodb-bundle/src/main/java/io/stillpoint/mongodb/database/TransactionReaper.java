@@ -4,6 +4,7 @@ import static io.stillpoint.mongodb.database.Documents.document;
 
 import io.stillpoint.api.storage.Deadline;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A mistaken rollback is harmless: the owner's commit fails with NoSuchTransaction and it starts
  * again. MongoDB does not roll back a transaction that a shard has prepared to commit. Only
- * sessions of the same MongoDB user are affected. Not thread-safe.
+ * sessions of the same MongoDB user are affected; see {@link OtherUsersCheck}. Not thread-safe.
  */
 final class TransactionReaper {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionReaper.class);
@@ -45,20 +46,23 @@ final class TransactionReaper {
   /** Rolls back the transactions that have made no progress over several polls. */
   void poll(Deadline deadline) {
     Map<BsonDocument, Deadline> stillIdle = new HashMap<>();
+    List<BsonDocument> abandoned = new ArrayList<>();
     for (BsonDocument transaction : idleTransactions(deadline)) {
       Deadline due = idle.getOrDefault(transaction, Deadline.after(MAX_IDLE));
       if (due.hasPassed()) {
-        LOG.info("Rolling back an abandoned transaction of {}", database.applicationName());
-        database.runAdmin(
-            null,
-            document(
-                "killSessions",
-                List.of(
-                    document("id", Documents.field(transaction.getDocument("_id"), "session")))),
-            deadline);
+        abandoned.add(document("id", Documents.field(transaction.getDocument("_id"), "session")));
       } else {
         stillIdle.put(transaction, due);
       }
+    }
+    // One command, because a round trip for each could outlast the poll on a distant database.
+    // An empty list would end all of the user's sessions.
+    if (!abandoned.isEmpty()) {
+      LOG.info(
+          "Rolling back {} abandoned transaction(s) of {}",
+          abandoned.size(),
+          database.applicationName());
+      database.runAdmin(null, document("killSessions", abandoned), deadline);
     }
     idle = stillIdle;
   }

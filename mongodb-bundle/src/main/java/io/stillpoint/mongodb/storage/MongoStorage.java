@@ -61,6 +61,7 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
   private final Duration controlPlaneDelay;
   private final DropPoller poller;
   private final List<Gauge> fixedGauges;
+  private final Supplier<List<String>> warnings;
   private final Catalog catalog;
   private final PendingDrops drops;
   private final Orphans orphans;
@@ -84,12 +85,14 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
       Supplier<Limits> limits,
       Duration controlPlaneDelay,
       DropPoller poller,
-      List<Gauge> fixedGauges) {
+      List<Gauge> fixedGauges,
+      Supplier<List<String>> warnings) {
     this.database = database;
     this.limits = limits;
     this.controlPlaneDelay = controlPlaneDelay;
     this.poller = poller;
     this.fixedGauges = fixedGauges;
+    this.warnings = warnings;
     FencedTables tables = new FencedTables(database);
     catalog = new Catalog(database);
     drops = new PendingDrops(database, tables);
@@ -313,6 +316,11 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
     gauges.add(new Gauge("retries", database.retries(), "Retries after conflicts and outages"));
     gauges.addAll(poller.state().gauges());
     return gauges;
+  }
+
+  @Override
+  public List<String> warnings() {
+    return warnings.get();
   }
 
   @Override
