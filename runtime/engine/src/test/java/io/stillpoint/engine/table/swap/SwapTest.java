@@ -31,10 +31,12 @@ import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.changelog.ArchiveCheckpoint;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.job.JobAdmin;
+import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.snapshot.SnapshotAdmin;
 import io.stillpoint.engine.snapshot.SnapshotSource;
@@ -371,6 +373,42 @@ class SwapTest {
         copied.cutoverNumber(),
         LocatedTable.of("left", server.stored("left", "Music")).swap().cutoverNumber(),
         "[RT-5/incomplete-served] each cutover attempt uses a new cutover number");
+  }
+
+  @Test
+  @Tag("HA-1")
+  void showsNoRateWhileItsOwnerIsSilent() {
+    server.createWithItems("Music");
+    CountDownLatch frozen = new CountDownLatch(1);
+    CountDownLatch thawed = new CountDownLatch(1);
+    runOnceAt(
+        SwapStep.CAUGHT_UP,
+        "Music",
+        () -> {
+          frozen.countDown();
+          await(thawed);
+        });
+    swap("Music");
+    await(frozen);
+    try {
+      SwapRecord record = server.context.records().listOpen().get(0);
+      SwapRecord.Member member = record.currentMember();
+      SwapProgress worked = SwapProgress.of(member);
+      worked.millis = 1_000;
+      server
+          .context
+          .records()
+          .update(
+              record.with(
+                  member.with(member.phase(), worked.encode()),
+                  record.problem(),
+                  record.waitReason()));
+      assertEquals(Duration.ofSeconds(1), server.status("Music").progress().elapsed());
+      server.clock.advance(JobMonitor.STALL_TIME);
+      assertEquals(Duration.ZERO, server.status("Music").progress().elapsed());
+    } finally {
+      thawed.countDown();
+    }
   }
 
   private void uninstall(String instance) {
