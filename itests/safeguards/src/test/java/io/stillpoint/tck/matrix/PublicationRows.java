@@ -1,5 +1,6 @@
 package io.stillpoint.tck.matrix;
 
+import io.stillpoint.fixtures.network.TcpProxy;
 import io.stillpoint.tck.mutant.Mutant;
 import io.stillpoint.tck.process.WorkerProcess;
 import java.util.ArrayList;
@@ -344,7 +345,7 @@ final class PublicationRows {
    * was never sent, so the client can safely retry if it is able to reconnect.
    */
   private static void serverKilled(Run run, boolean canReconnect) throws Exception {
-    try (Proxy proxy = new Proxy(run.server().address(run.database()).port())) {
+    try (TcpProxy proxy = new TcpProxy(run.server().address(run.database()).port())) {
       WorkerProcess client = canReconnect ? run.launch() : run.launch(proxy);
       client.awaitReady();
       try (Gate gate = new Gate(run, FIFTH)) {
@@ -363,7 +364,7 @@ final class PublicationRows {
 
   /** Resets or stalls the connection in the middle of the transaction. */
   private static void proxied(Run run, boolean silent) throws Exception {
-    try (Proxy proxy = new Proxy(run.server().address(run.database()).port())) {
+    try (TcpProxy proxy = new TcpProxy(run.server().address(run.database()).port())) {
       WorkerProcess client = run.launch(proxy);
       client.awaitReady();
       try (Gate gate = new Gate(run, FIFTH)) {

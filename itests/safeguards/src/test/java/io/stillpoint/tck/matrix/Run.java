@@ -1,6 +1,7 @@
 package io.stillpoint.tck.matrix;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.fixtures.network.TcpProxy;
 import io.stillpoint.postgres.database.Address;
 import io.stillpoint.tck.mutant.Mutant;
 import io.stillpoint.tck.mutant.MutantCompiler;
@@ -156,7 +157,7 @@ final class Run implements AutoCloseable {
   }
 
   /** Starts a client that connects through a proxy, without waiting. */
-  WorkerProcess launch(Proxy proxy) throws IOException {
+  WorkerProcess launch(TcpProxy proxy) throws IOException {
     return launch(server.through(proxy.port(), database), mutatedClasses, List.of());
   }
 
