@@ -1202,7 +1202,7 @@ engine.range: [0.1,1)
         <!-- The kill tests take longest, so they start early. -->
         <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
         <!-- A JUnit tag expression. -->
-        <soak.part>kills | restores | cycles | properties | histories | mutants | matrix | speed | slow | backends | layouts | failover | sharded | ring | bulkheads | guide | simulator | fuzz</soak.part>
+        <soak.part>kills | restores | cycles | properties | histories | mutants | matrix | speed | slow | backends | layouts | failover | sharded | ring | bulkheads | guide | simulator | fuzz | silence</soak.part>
         <soak.only>none</soak.only>
         <full.only>none</full.only>
         <integration.tests>*IT</integration.tests>

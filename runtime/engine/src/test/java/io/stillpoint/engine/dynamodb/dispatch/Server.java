@@ -41,8 +41,8 @@ import java.util.List;
 import java.util.Map;
 
 /** Runs the request path on a given storage engine, without OSGi or a control plane. */
-final class Server implements AutoCloseable {
-  static final String INSTANCE = "local";
+public final class Server implements AutoCloseable {
+  public static final String INSTANCE = "local";
 
   final TestClock clock = new TestClock();
   final BackendDirectory backends = new BackendDirectory(true, clock);
@@ -108,7 +108,7 @@ final class Server implements AutoCloseable {
     client = new Client(engine.handler());
   }
 
-  Server(StorageEngine storage) {
+  public Server(StorageEngine storage) {
     this(storage, Duration.ofSeconds(5), InstantSource.system());
   }
 
@@ -128,11 +128,11 @@ final class Server implements AutoCloseable {
                 concurrency));
   }
 
-  Client.Reply send(String operation, String body) {
+  public Client.Reply send(String operation, String body) {
     return client.send(operation, body);
   }
 
-  String ok(String operation, String body) {
+  public String ok(String operation, String body) {
     return client.ok(operation, body);
   }
 
@@ -141,7 +141,7 @@ final class Server implements AutoCloseable {
   }
 
   /** Routes requests to a table, since this server has no name registry. */
-  void route(StoredTable table, String instance) {
+  public void route(StoredTable table, String instance) {
     tables.cache(LocatedTable.of(instance, table), clock.after(Duration.ofDays(1)));
   }
 
