@@ -200,7 +200,7 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
   private void monitor(Databases databases) {
     boolean wasUnavailable = false;
     int checksWithoutSchema = 0;
-    String reportedFailure = null;
+    String reportedRefusal = null;
     Set<TableId> announced = Set.of();
     awaitWakeup(POLL_INTERVAL);
     while (!isClosing() && checksWithoutSchema < MAX_CHECKS_WITHOUT_SCHEMA) {
@@ -215,11 +215,11 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
       if (outage != null) {
         reportFailure(outage);
       } else {
-        String writeFailure = databases.recentWriteFailure();
-        if (wasUnavailable || !Objects.equals(writeFailure, reportedFailure)) {
-          report(InstanceStatus.SERVING, writeFailure);
+        String refusal = databases.refusal().orElse(null);
+        if (wasUnavailable || !Objects.equals(refusal, reportedRefusal)) {
+          report(InstanceStatus.SERVING, refusal);
         }
-        reportedFailure = writeFailure;
+        reportedRefusal = refusal;
       }
       wasUnavailable = outage != null;
       checksWithoutSchema =

@@ -156,7 +156,7 @@ class OutageTest {
       Change check = Change.check(table.id(), Spaces.ITEMS, KEY, Expectation.unchanged(seen));
       assertInstanceOf(
           CommitOutcome.Unknown.class,
-          commit(storage, table, check, oneSecond()).get(20, TimeUnit.SECONDS),
+          commitUntilAttempted(statement, () -> commit(storage, table, check, oneSecond())),
           "[DDB-12/standby] a check that depends on an unreplicated put is not acknowledged");
       Change delete = Change.delete(table.id(), Spaces.ITEMS, KEY, Expectation.any());
       assertInstanceOf(
@@ -167,9 +167,21 @@ class OutageTest {
       assertNull(read(storage, table), "the delete is visible");
       assertInstanceOf(
           CommitOutcome.Unknown.class,
-          commit(storage, table, delete, oneSecond()).get(20, TimeUnit.SECONDS),
+          commitUntilAttempted(statement, () -> commit(storage, table, delete, oneSecond())),
           "[DDB-12/standby] a retried delete that finds no row is not acknowledged");
     }
+  }
+
+  /** Repeats a write while the instance refuses it, as it does once others have waited for long. */
+  private static CommitOutcome commitUntilAttempted(
+      Statement statement, Supplier<CompletableFuture<CommitOutcome>> write) throws Exception {
+    Deadline deadline = defaultDeadline();
+    CommitOutcome outcome;
+    do {
+      terminateReplicationWaiters(statement);
+      outcome = write.get().get(20, TimeUnit.SECONDS);
+    } while (outcome instanceof CommitOutcome.Transient && !deadline.hasPassed());
+    return outcome;
   }
 
   private static Deadline oneSecond() {

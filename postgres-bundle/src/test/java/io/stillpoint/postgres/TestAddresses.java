@@ -18,7 +18,7 @@ public final class TestAddresses {
     return of(port, database, "postgres");
   }
 
-  static Address of(int port, String database, String role) {
+  public static Address of(int port, String database, String role) {
     return new Address(
         "localhost", port, database, role, SecretReference.NONE, "stillpoint", "disable", "");
   }

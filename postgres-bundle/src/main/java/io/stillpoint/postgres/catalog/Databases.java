@@ -2,6 +2,7 @@ package io.stillpoint.postgres.catalog;
 
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.DatabaseException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,15 +27,9 @@ public record Databases(Database catalog, Database data, Runnable beforeDrop) {
     return outage != null || isShared() ? outage : catalog.checkOutage();
   }
 
-  /**
-   * Returns a status message if either database has a {@link Database#recentWriteFailure}, or null.
-   */
-  public @Nullable String recentWriteFailure() {
-    String remedy = data.recentWriteFailure();
-    if (remedy == null) {
-      remedy = catalog.recentWriteFailure();
-    }
-    return remedy == null ? null : "The database refuses writes: " + remedy + ".";
+  /** Returns a status message if either database has a {@link Database#refusal}. */
+  public Optional<String> refusal() {
+    return data.refusal().or(catalog::refusal);
   }
 
   /** Returns the table operations for this layout. */

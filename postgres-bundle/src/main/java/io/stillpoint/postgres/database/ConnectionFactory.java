@@ -65,6 +65,12 @@ final class ConnectionFactory implements DataSource {
   private static final String KEEPALIVES =
       "SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 3";
 
+  /** Each call has its own deadline. A limit that suits requests would fail every bulk load. */
+  private static final String NO_STATEMENT_TIMEOUT = "SET statement_timeout = 0";
+
+  /** {@link Session} recognizes an unreplicated commit by its warning. */
+  private static final String SEND_WARNINGS = "SET client_min_messages = warning";
+
   /** Disables the timeout added in PostgreSQL 17. Older versions would reject a SET. */
   private static final String NO_TRANSACTION_TIMEOUT =
       "SELECT set_config('transaction_timeout', '0', false)"
@@ -214,6 +220,8 @@ final class ConnectionFactory implements DataSource {
           String.join(
               "; ",
               "SET search_path = '" + address.schema() + "'",
+              NO_STATEMENT_TIMEOUT,
+              SEND_WARNINGS,
               PLANNER_OPTIONS,
               NO_IDLE_TIMEOUTS,
               KEEPALIVES,

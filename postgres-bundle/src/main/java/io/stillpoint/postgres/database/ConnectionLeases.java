@@ -31,11 +31,14 @@ final class ConnectionLeases implements AutoCloseable {
 
   private final String instance;
   private final HikariDataSource pool;
+  private final RecentRefusals refusals;
   private final Semaphore free;
   private final CallWatchdog watchdog;
   private volatile @Nullable String abortReason;
 
-  ConnectionLeases(String instance, HikariDataSource pool, int connections) {
+  ConnectionLeases(
+      String instance, HikariDataSource pool, int connections, RecentRefusals refusals) {
+    this.refusals = refusals;
     this.instance = instance;
     this.pool = pool;
     free = new Semaphore(connections, true);
@@ -158,7 +161,12 @@ final class ConnectionLeases implements AutoCloseable {
         // It was aborted after a failover. A write on it would have an unknown outcome.
         pool.evictConnection(connection);
       } catch (SQLTransientConnectionException e) {
-        if (e.getCause() != null || deadline.hasPassed()) {
+        // At the database's limit the pool cannot grow, but calls can take turns on what it has.
+        boolean canShare =
+            Refusal.CONNECTION_LIMIT.matches(e)
+                && pool.getHikariPoolMXBean().getTotalConnections() > 0;
+        if ((e.getCause() != null && !canShare) || deadline.hasPassed()) {
+          refusals.record(e);
           throw new TransientException(
               "Instance '"
                   + instance

@@ -15,6 +15,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +46,6 @@ public final class Database implements AutoCloseable {
     void run(Session session) throws SQLException;
   }
 
-  private record WriteFailure(String remedy, long nanos) {}
-
   private static final int MIN_MAJOR_VERSION = 14;
   private static final int MIN_IDLE_CONNECTIONS = 1;
 
@@ -54,10 +53,11 @@ public final class Database implements AutoCloseable {
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(20);
 
   /**
-   * How long a write failure is reported. A later success does not clear it, because only some
-   * writes may fail.
+   * Limits each statement that prepares the schema. Its commit could wait forever for a standby.
    */
-  private static final long FAILURE_REPORT_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final int SETUP_TIMEOUT_MILLIS = 10_000;
+
+  private static final Duration READ_ONLY_RECONNECT_INTERVAL = Duration.ofSeconds(3);
 
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -69,9 +69,8 @@ public final class Database implements AutoCloseable {
   private final ConnectionLeases leases;
   private final MembershipLock membership;
   private final Retry retry = Retry.when(this::allowsRetry);
-
-  /** The latest write failure that needs a database administrator, or null. */
-  private volatile @Nullable WriteFailure recentWriteFailure;
+  private final RecentRefusals refusals = new RecentRefusals();
+  private Deadline nextReconnect = Deadline.after(Duration.ZERO);
 
   /** The result of the latest health check: null if the database was available. */
   private @Nullable DatabaseException outage;
@@ -81,7 +80,7 @@ public final class Database implements AutoCloseable {
     this.instance = instance;
     this.pool = pool;
     this.membership = membership;
-    leases = new ConnectionLeases(instance, pool, connections);
+    leases = new ConnectionLeases(instance, pool, connections, refusals);
   }
 
   /**
@@ -102,7 +101,9 @@ public final class Database implements AutoCloseable {
     ConnectionFactory factory = findPrimary(instance, address, primary);
     SessionPooling.require(factory, address);
     try (Connection connection = factory.open()) {
+      connection.setNetworkTimeout(Runnable::run, SETUP_TIMEOUT_MILLIS);
       requireUsable(connection, address);
+      Replication.read(connection).requireNotStalled(address);
       Migrations.apply(connection, address);
     } catch (SQLException e) {
       throw SqlErrors.connectionFailure(e, address);
@@ -257,6 +258,9 @@ public final class Database implements AutoCloseable {
    * @throws SQLException if the transaction definitely did not commit
    */
   private <T> WriteOutcome<T> complete(Session session, Work<T> work) throws SQLException {
+    if (membership.isReplicationStalled()) {
+      return stalled();
+    }
     if (!membership.hasStandbys()) {
       // A pipelined COMMIT can be canceled; see submitOne.
       session.allowPipelinedCommit();
@@ -273,8 +277,7 @@ public final class Database implements AutoCloseable {
       if (!session.isCommitSent() || !SqlErrors.leavesCommitUnknown(e)) {
         throw e;
       }
-      evictIfLost(e);
-      return new WriteOutcome.Unknown<>(errorMessage(e));
+      return unknown(e);
     }
   }
 
@@ -314,8 +317,7 @@ public final class Database implements AutoCloseable {
       return new WriteOutcome.Completed<>(statement.run(lease.session()));
     } catch (SQLException e) {
       if (SqlErrors.leavesCommitUnknown(e)) {
-        evictIfLost(e);
-        return new WriteOutcome.Unknown<>(errorMessage(e));
+        return unknown(e);
       }
       throw e;
     }
@@ -394,8 +396,10 @@ public final class Database implements AutoCloseable {
       return false;
     }
     evictIfLost(e);
-    boolean retryable =
-        SqlErrors.isConflict(e) || (SqlErrors.isConnectionLost(e) && attempts < MAX_ATTEMPTS);
+    // While REINDEX CONCURRENTLY swaps two indexes, an upsert can violate the one that it does not
+    // check.
+    boolean momentary = SqlErrors.isConnectionLost(e) || SqlErrors.isUniqueViolation(e);
+    boolean retryable = SqlErrors.isConflict(e) || (momentary && attempts < MAX_ATTEMPTS);
     return retryable && !leases.isAborted();
   }
 
@@ -406,11 +410,19 @@ public final class Database implements AutoCloseable {
     }
   }
 
+  private <T> WriteOutcome<T> stalled() {
+    return new WriteOutcome.NotApplied<>(
+        "Instance '" + instance + "': " + Replication.STALL_AND_REMEDY);
+  }
+
+  private <T> WriteOutcome<T> unknown(SQLException e) {
+    refusals.record(e);
+    evictIfLost(e);
+    return new WriteOutcome.Unknown<>(errorMessage(e));
+  }
+
   private <T> WriteOutcome<T> notApplied(SQLException e) {
-    String remedy = SqlErrors.remedy(e);
-    if (remedy != null) {
-      recentWriteFailure = new WriteFailure(remedy, System.nanoTime());
-    }
+    refusals.record(e);
     if (SqlErrors.isTransient(e)) {
       return new WriteOutcome.NotApplied<>(errorMessage(e));
     }
@@ -449,15 +461,11 @@ public final class Database implements AutoCloseable {
             "Calls waiting for a " + prefix.replace('_', ' ') + "connection"));
   }
 
-  /**
-   * Returns the cause and remedy of a write failure within the last minute that needs a database
-   * administrator, such as a full disk. Returns null if there was none.
-   */
-  public @Nullable String recentWriteFailure() {
-    WriteFailure last = recentWriteFailure;
-    return last == null || System.nanoTime() - last.nanos() > FAILURE_REPORT_NANOS
-        ? null
-        : last.remedy();
+  /** Returns a status message if the database is refusing work for a reason such as a full disk. */
+  public Optional<String> refusal() {
+    return membership.isReplicationStalled()
+        ? Optional.of("The database cannot take writes: " + Replication.STALL_AND_REMEDY + ".")
+        : refusals.latest().map(Refusal::message);
   }
 
   /** Returns this server's membership among the servers that use the database. */
@@ -473,6 +481,7 @@ public final class Database implements AutoCloseable {
    * @return the cause of the outage, or null if the database is available
    */
   public @Nullable DatabaseException checkOutage() {
+    replaceReadOnlySessions();
     try {
       membership.refresh();
     } catch (DatabaseException e) {
@@ -485,6 +494,14 @@ public final class Database implements AutoCloseable {
       outage = null;
     }
     return outage;
+  }
+
+  /** A session that began read-only stays so after the database's or role's default is reset. */
+  private void replaceReadOnlySessions() {
+    if (refusals.latest().equals(Optional.of(Refusal.READ_ONLY)) && nextReconnect.hasPassed()) {
+      pool.getHikariPoolMXBean().softEvictConnections();
+      nextReconnect = Deadline.after(READ_ONLY_RECONNECT_INTERVAL);
+    }
   }
 
   /**

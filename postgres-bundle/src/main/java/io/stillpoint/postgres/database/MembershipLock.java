@@ -50,7 +50,7 @@ public final class MembershipLock implements AutoCloseable {
   private final String channel;
   private final AtomicBoolean notifyRequested = new AtomicBoolean();
   private final AtomicBoolean notified = new AtomicBoolean();
-  private volatile boolean hasStandbys;
+  private volatile Replication replication = Replication.ASYNCHRONOUS;
   private @Nullable Connection connection;
   private int backendPid;
 
@@ -101,7 +101,12 @@ public final class MembershipLock implements AutoCloseable {
 
   /** Returns whether synchronous standbys were configured at the latest refresh. */
   boolean hasStandbys() {
-    return hasStandbys;
+    return replication != Replication.ASYNCHRONOUS;
+  }
+
+  /** Returns whether commits were stuck waiting for a standby at the latest refresh. */
+  boolean isReplicationStalled() {
+    return replication == Replication.STALLED;
   }
 
   /**
@@ -131,15 +136,16 @@ public final class MembershipLock implements AutoCloseable {
           notified.set(true);
         }
       }
-      try (Statement statement = connection.createStatement()) {
-        hasStandbys =
-            isTrue(statement, "SELECT current_setting('synchronous_standby_names') <> ''");
-      }
+      replication = Replication.read(connection);
       exchangeNotifications(connection);
     } catch (NoPrimaryException e) {
       factory.restrictPool(null);
       throw SqlErrors.connectionFailure(e, address);
     } catch (SQLException e) {
+      if (isReplicationStalled()) {
+        // The pool may still work, and nothing else would tell it that the standby is back.
+        replication = Replication.SYNCHRONOUS;
+      }
       throw SqlErrors.connectionFailure(e, address);
     }
   }
@@ -181,6 +187,8 @@ public final class MembershipLock implements AutoCloseable {
       statement.execute("SET lock_timeout = 3000");
       lockedRelation = lockRelation(candidate);
       requireReadable(candidate);
+      replication = Replication.read(candidate);
+      replication.requireNotStalled(address);
       backendPid = SessionPooling.backendPid(candidate);
       boolean alone = isTrue(statement, "SELECT pg_try_advisory_lock" + LOCK);
       // Blocks while another server holds the exclusive lock to raise the epoch.

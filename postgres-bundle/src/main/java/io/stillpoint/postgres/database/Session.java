@@ -6,8 +6,10 @@ import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.Collection;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
 import org.postgresql.jdbc.PgConnection;
@@ -72,10 +74,9 @@ public final class Session implements SqlSession {
         preparePipeline(mayPipelineCommit ? sql.append("COMMIT") : sql)) {
       commitSent = mayPipelineCommit;
       statements.execute();
-      if (commitSent && isCanceled() && statements.getWarnings() != null) {
-        // A synchronous standby was configured moments ago, and the wait for it was canceled.
-        throw new SQLException(
-            statements.getWarnings().getMessage(), SqlErrors.TRANSACTION_RESOLUTION_UNKNOWN);
+      if (commitSent && isCanceled()) {
+        // A synchronous standby may have been configured moments ago.
+        requireReplicated(statements.getWarnings());
       }
     }
   }
@@ -160,10 +161,22 @@ public final class Session implements SqlSession {
   void commit() throws SQLException {
     call.beginCommit();
     commitSent = true;
+    connection.clearWarnings();
     // The driver sends nothing if the transaction has already ended.
     connection.commit();
+    requireReplicated(connection.getWarnings());
     // Spare the lease its rollback and the timer for it.
     connection.setAutoCommit(true);
+  }
+
+  /**
+   * If anyone cancels a commit's wait for a synchronous standby, PostgreSQL reports success with a
+   * warning. A failover could still lose that commit.
+   */
+  private static void requireReplicated(@Nullable SQLWarning warning) throws SQLException {
+    if (warning != null) {
+      throw new SQLException(warning.getMessage(), SqlErrors.TRANSACTION_RESOLUTION_UNKNOWN);
+    }
   }
 
   void rollback() throws SQLException {

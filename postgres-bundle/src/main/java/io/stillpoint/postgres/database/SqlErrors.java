@@ -2,6 +2,7 @@ package io.stillpoint.postgres.database;
 
 import io.stillpoint.support.concurrent.Failures;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,12 +21,6 @@ public final class SqlErrors {
   private static final String LOCK_NOT_AVAILABLE = "55P03";
   private static final String QUERY_CANCELED = "57014";
   private static final String DEADLOCK = "40P01";
-  private static final String READ_ONLY_TRANSACTION = "25006";
-  private static final String DISK_FULL = "53100";
-
-  /** Also reported when the shared lock table is full. */
-  private static final String OUT_OF_MEMORY = "53200";
-
   private static final String SNAPSHOT_TOO_OLD = "72000";
   private static final String INVALID_VALUE = "22023";
 
@@ -109,25 +104,9 @@ public final class SqlErrors {
     return isConnectionLost(e)
         || isConflict(e)
         || QUERY_CANCELED.equals(state(e))
-        || READ_ONLY_TRANSACTION.equals(state(e))
+        || Refusal.READ_ONLY.matches(e)
         || state(e).startsWith("53")
         || isSchemaIncomplete(e);
-  }
-
-  /**
-   * Returns the cause and remedy if a reachable database is rejecting writes, or null for any other
-   * error.
-   */
-  static @Nullable String remedy(SQLException e) {
-    return switch (state(e)) {
-      case DISK_FULL -> "its disk is full; free up disk space on the database server";
-      case OUT_OF_MEMORY ->
-          "it is out of memory or its lock table is full; add memory or raise "
-              + "max_locks_per_transaction";
-      case READ_ONLY_TRANSACTION ->
-          "it is read-only; check default_transaction_read_only for the database and the role";
-      default -> null;
-    };
   }
 
   /**
@@ -147,7 +126,16 @@ public final class SqlErrors {
     return isConnectionLost(e)
         || state(e).isEmpty()
         || state(e).startsWith("58")
-        || state(e).startsWith("XX");
+        || state(e).startsWith("XX")
+        || endedSession(e);
+  }
+
+  /**
+   * Recognizes a FATAL or PANIC with an ordinary code, such as that of a full disk under the WAL.
+   */
+  private static boolean endedSession(SQLException e) {
+    SQLException next = e.getNextException();
+    return next != null && (isConnectionLost(next) || endedSession(next));
   }
 
   /**
@@ -201,16 +189,9 @@ public final class SqlErrors {
           false,
           e);
     }
-    String remedy = remedy(e);
-    if (remedy != null) {
-      return new DatabaseException(
-          "The "
-              + address.location()
-              + " cannot be opened: "
-              + remedy
-              + ". The instance retries automatically.",
-          true,
-          e);
+    Optional<Refusal> refusal = Refusal.of(e);
+    if (refusal.isPresent()) {
+      return cannotOpen(address, refusal.get().causeAndRemedy(), e);
     }
     if (isTransient(e)) {
       return new DatabaseException(
@@ -226,5 +207,17 @@ public final class SqlErrors {
         "The " + address.location() + " cannot be used: " + e.getMessage() + " (" + state + ").",
         false,
         e);
+  }
+
+  static DatabaseException cannotOpen(
+      Address address, String causeAndRemedy, @Nullable SQLException cause) {
+    return new DatabaseException(
+        "The "
+            + address.location()
+            + " cannot be opened: "
+            + causeAndRemedy
+            + ". The instance retries automatically.",
+        true,
+        cause);
   }
 }

@@ -10,7 +10,8 @@ class SqlErrorsTest {
   /** PostgreSQL uses one SQLSTATE for both causes and names the setting only in a hint. */
   @Test
   void outOfMemoryRemedyMentionsLockTable() {
-    String remedy = SqlErrors.remedy(new SQLException("out of shared memory", "53200"));
+    String remedy =
+        Refusal.of(new SQLException("out of shared memory", "53200")).orElseThrow().message();
     assertTrue(remedy.contains("max_locks_per_transaction"), remedy);
   }
 
@@ -20,5 +21,14 @@ class SqlErrorsTest {
         SqlErrors.connectionFailure(new SQLException("refused", "25006"), TestAddresses.of("any"))
             .getMessage();
     assertTrue(message.contains("it is read-only"), message);
+  }
+
+  /** PostgreSQL can panic after it has flushed this commit's record, while it writes later ones. */
+  @Test
+  void commitIsUnknownIfFullDiskEndsSession() {
+    SQLException panic = new SQLException("No space left on device", "53100");
+    panic.setNextException(new SQLException("An I/O error occurred", "08006"));
+
+    assertTrue(SqlErrors.leavesCommitUnknown(panic));
   }
 }

@@ -233,11 +233,12 @@ class DropWaitsTest {
   @Test
   void defersDropAfterStatementTimeout() throws Exception {
     StoredTable table = fixture.create("Cities");
-    set("statement_timeout = '300ms'");
-    try (Connection holder = drops.lockRelation(TableFixture.relation(table, 0), "ROW EXCLUSIVE")) {
-      assertDeferred(table, "[DROP-2/statement-timeout] a statement timeout defers the delete");
-      holder.rollback();
-    }
+    // Sessions override the setting, but pg_cancel_backend causes the same error.
+    fixture.execute(
+        "CREATE FUNCTION cancel() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN RAISE query_canceled; END'");
+    fixture.execute("CREATE EVENT TRIGGER cancel ON sql_drop EXECUTE FUNCTION cancel()");
+    assertDeferred(table, "[DROP-2/statement-timeout] a statement timeout defers the delete");
+    fixture.execute("DROP EVENT TRIGGER cancel");
     drops.awaitDeleted(
         table.id(), TIMEOUT, "[DROP-2/dropped] the table is dropped once the lock is released");
     drops.assertNothingLeft();

@@ -2,7 +2,10 @@ package io.stillpoint.tck.mutant;
 
 import java.util.List;
 
-/** Mutants that each let PostgreSQL's backend use a standby or a former primary. */
+/**
+ * Mutants that each let PostgreSQL's backend use a standby or a former primary, or lose a commit in
+ * a failover.
+ */
 final class PostgresFailoverMutants {
   private static final String TEST = "io.stillpoint.postgres.database.FailoverTest#";
   private static final String RESTARTS = TEST + "restartedAndNewServersRefuseFormerPrimary";
@@ -16,6 +19,11 @@ final class PostgresFailoverMutants {
 
   static List<Mutant> all() {
     return List.of(
+        Mutant.ofPostgres(
+                "failover: a commit that the standby lacks is acknowledged",
+                "io.stillpoint.postgres.database.AdministrationTest#doesNotAcknowledgeCommitWhoseWaitForStandbyIsCanceled",
+                "HA-3/canceled")
+            .edit("database/Session.java", "requireReplicated(connection.getWarnings());", ""),
         Mutant.ofPostgres(
                 "failover: pooled connections are not checked",
                 TEST + "followsPromotionAndNeverReturnsToFormerPrimary",
