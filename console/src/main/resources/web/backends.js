@@ -27,7 +27,7 @@ const none = () => empty('No backend instances', 'Configure one in a file such a
 
 export function backendTable(instances) {
   return instances.length === 0 ? none() : table(instances, {
-    Instance: ({ summary }) => [name(summary), problem(summary.reason)],
+    Instance: ({ summary, details }) => [name(summary), problem(summary.reason ?? details?.warnings?.[0])],
     Backend: ({ summary }) => version(summary),
     Status: ({ summary }) => status(summary),
     ...METERS,
@@ -55,6 +55,7 @@ function backendCard(instance, forms) {
     ...(details?.warnings ?? []).map((warning) => notice('warn', warning)),
     facts([['Bundle', summary.bundle || format.UNKNOWN], ['Owner', owners(definition)]]),
     details && facts([
+      ...(details.primary ? [['Primary', details.primary]] : []),
       ...Object.entries(METERS).map(([label, view]) => [label, view(instance)]),
       ...details.slotHolders.map((holder) => ['Holds a slot', holder]),
       ...details.slotWaiters.map((waiter) => ['Waits for a slot', waiter]),

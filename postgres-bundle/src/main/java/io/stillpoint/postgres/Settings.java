@@ -57,6 +57,13 @@ public record Settings(
 
   private static final SettingType<List<Integer>> PORTS = nonEmptyListOf(integer(1, 65_535));
 
+  private static final SettingType<String> LOGIN =
+      text("the name of a role, file:PATH or env:NAME");
+
+  /** Safe to use in SQL between quotation marks of either kind. */
+  private static final SettingType<String> ROLE =
+      matching("[^'\"\\\\\\p{Cntrl}]{1,63}", "the name of a role, without quotation marks");
+
   /** The keys of {@code etc/io.stillpoint.postgres-NAME.cfg}. */
   public static final SettingsSchema SCHEMA = new SettingsSchema().include(InstanceKeys.SCHEMA);
 
@@ -83,13 +90,22 @@ public record Settings(
           .describedAs("The database, which must be encoded in UTF-8.");
 
   private static final Setting<String> USER =
-      SCHEMA.declare("user", text("the name of a role")).describedAs("The role to log in as.");
+      SCHEMA
+          .declare("user", LOGIN)
+          .describedAs("The role to log in as. A reference is read for each new connection.");
+
+  private static final Setting<String> OWNER_ROLE =
+      SCHEMA
+          .declare("ownerRole", ROLE)
+          .optional("The owner of the schema or database, if the login is a member")
+          .describedAs(
+              "The role that owns Stillpoint's objects, so that [logins can rotate](../backends/postgres.md#rotate-login-roles).");
 
   private static final Setting<SecretReference> PASSWORD =
       SCHEMA
           .declare("password", secret())
           .defaultsTo("")
-          .describedAs("The role's password, read for each new connection.");
+          .describedAs("The login's password, read for each new connection.");
 
   /** Only a short identifier, which is safe to use in SQL without quoting. */
   private static final Setting<String> DATABASE_SCHEMA =
@@ -152,15 +168,21 @@ public record Settings(
 
   private static final Setting<String> CATALOG_USER =
       SCHEMA
-          .declare("catalogUser", text("the name of a role"))
+          .declare("catalogUser", LOGIN)
           .optional("That of `user`")
           .describedAs("The role for the catalog database.");
+
+  private static final Setting<String> CATALOG_OWNER_ROLE =
+      SCHEMA
+          .declare("catalogOwnerRole", ROLE)
+          .optional("That of `ownerRole`")
+          .describedAs("The owner role in the catalog database.");
 
   private static final Setting<SecretReference> CATALOG_PASSWORD =
       SCHEMA
           .declare("catalogPassword", secret())
           .optional("That of `password`")
-          .describedAs("That role's password.");
+          .describedAs("The password of `catalogUser`.");
 
   private static final Setting<Integer> CATALOG_CONNECTIONS =
       SCHEMA
@@ -194,7 +216,8 @@ public record Settings(
             values.get(PASSWORD),
             values.get(DATABASE_SCHEMA),
             values.get(SSL_MODE),
-            values.get(SSL_ROOT_CERTIFICATE));
+            values.get(SSL_ROOT_CERTIFICATE),
+            values.find(OWNER_ROLE).orElse(""));
     return new Settings(
         instance,
         address,
@@ -223,7 +246,8 @@ public record Settings(
         values.find(CATALOG_PASSWORD).orElse(data.password()),
         data.schema(),
         data.sslMode(),
-        data.sslRootCertificate());
+        data.sslRootCertificate(),
+        values.find(CATALOG_OWNER_ROLE).orElse(data.ownerRole()));
   }
 
   /** Gives each host its port, as libpq does. */
@@ -242,7 +266,13 @@ public record Settings(
   /** Ignoring these keys would put the catalog into a database that the operator did not intend. */
   private static void rejectCatalogKeys(SettingValues values) {
     for (Setting<?> setting :
-        List.of(CATALOG_HOST, CATALOG_PORT, CATALOG_USER, CATALOG_PASSWORD, CATALOG_CONNECTIONS)) {
+        List.of(
+            CATALOG_HOST,
+            CATALOG_PORT,
+            CATALOG_USER,
+            CATALOG_OWNER_ROLE,
+            CATALOG_PASSWORD,
+            CATALOG_CONNECTIONS)) {
       if (values.find(setting).isPresent()) {
         throw new IllegalArgumentException(
             setting.key()

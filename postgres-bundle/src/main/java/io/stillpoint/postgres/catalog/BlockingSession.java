@@ -33,8 +33,15 @@ record BlockingSession(
           + " AND c.relnamespace = to_regnamespace(current_schema())"
           + " AND c.relname = ANY (?::text[])";
 
+  /** Tests whether this session may cancel {@code a}, which can be that of another login. */
+  private static final String MAY_CANCEL =
+      "(a.usename = current_user OR (pg_has_role(a.usesysid, 'USAGE')"
+          + " OR pg_has_role('pg_signal_backend', 'USAGE'))"
+          + " AND a.usesysid NOT IN (SELECT oid FROM pg_roles WHERE rolsuper))";
+
   private static final String BUILDS_SEGMENT_INDEX =
-      "a.usename = current_user AND a.query ~ '^(CREATE|DROP) INDEX CONCURRENTLY .*"
+      MAY_CANCEL
+          + " AND a.query ~ '^(CREATE|DROP) INDEX CONCURRENTLY .*"
           + Relation.SEGMENT_INDEX_SUFFIX
           + "'";
 

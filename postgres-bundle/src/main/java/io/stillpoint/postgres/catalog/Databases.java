@@ -2,7 +2,9 @@ package io.stillpoint.postgres.catalog;
 
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.DatabaseException;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,27 @@ public record Databases(Database catalog, Database data, Runnable beforeDrop) {
   /** Returns a status message if either database has a {@link Database#refusal}. */
   public Optional<String> refusal() {
     return data.refusal().or(catalog::refusal);
+  }
+
+  /** Describes the primary of each database. */
+  public String primary() {
+    return data.primary().equals(catalog.primary())
+        ? data.primary()
+        : data.primary() + "; of the catalog, " + catalog.primary();
+  }
+
+  /** Returns the {@link Database#warnings} of both databases. */
+  public List<String> warnings() {
+    return each().flatMap(database -> database.warnings().stream()).distinct().toList();
+  }
+
+  /** Returns the number of sessions that block requests in either database. */
+  public int blockingSessions() {
+    return each().mapToInt(Database::blockingSessions).sum();
+  }
+
+  private Stream<Database> each() {
+    return Stream.of(data, catalog).distinct();
   }
 
   /** Returns the table operations for this layout. */

@@ -4,6 +4,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.postgres.database.OwnerRole;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -86,10 +87,11 @@ public record Relation(String name, int prefix) implements Comparable<Relation> 
    */
   static List<String> createStatements(String name) {
     return List.of(
-        "CREATE TABLE "
-            + name
-            + " (p bytea NOT NULL, t bytea NOT NULL, d bytea NOT NULL, w bytea NOT NULL,"
-            + " v bytea NOT NULL, PRIMARY KEY (p, d))",
+        OwnerRole.asOwner(
+            "CREATE TABLE "
+                + name
+                + " (p bytea NOT NULL, t bytea NOT NULL, d bytea NOT NULL, w bytea NOT NULL,"
+                + " v bytea NOT NULL, PRIMARY KEY (p, d))"),
         "ALTER TABLE "
             + name
             + " ALTER COLUMN p SET STORAGE PLAIN, ALTER COLUMN d SET STORAGE PLAIN,"

@@ -12,11 +12,14 @@ import org.jspecify.annotations.Nullable;
  * The location and login settings of a database.
  *
  * @param hosts the primary and the standbys that may replace it, in any order; not empty
+ * @param user the login role, or a reference to its name that is resolved for each new connection
  * @param password a reference to the password, resolved for each new connection
  * @param schema the schema that contains the instance's objects; instances that share a database
  *     need different schemas. It must be safe to use in SQL without quoting.
  * @param sslMode the TLS mode, as in libpq
  * @param sslRootCertificate the path of the CA certificate, or an empty string
+ * @param ownerRole the {@link OwnerRole}, or an empty string to infer it. It must contain no
+ *     quotation mark or backslash.
  */
 public record Address(
     List<Host> hosts,
@@ -25,7 +28,8 @@ public record Address(
     SecretReference password,
     String schema,
     String sslMode,
-    String sslRootCertificate) {
+    String sslRootCertificate,
+    String ownerRole) {
   /** A host name or IP address, with its port. */
   public record Host(String name, int port) {
     /** Returns the form for a JDBC URL, in which an IPv6 address needs brackets. */
@@ -44,7 +48,7 @@ public record Address(
     Objects.requireNonNull(password, "password");
   }
 
-  /** Creates the address of a database with one host. */
+  /** Creates the address of a database with one host, whose owner role is inferred. */
   public Address(
       String host,
       int port,
@@ -61,7 +65,8 @@ public record Address(
         password,
         schema,
         sslMode,
-        sslRootCertificate);
+        sslRootCertificate,
+        "");
   }
 
   /** Returns the name of the first host. */
@@ -78,13 +83,29 @@ public record Address(
     return hosts.size() > 1;
   }
 
+  /** Returns the name of the login role. An unreadable reference is a login failure. */
+  String resolveUser() throws SQLException {
+    if (!user.matches("(file|env):.+")) {
+      return user;
+    }
+    String name = resolve(SecretReference.parse("user", user));
+    if (name == null || name.isEmpty()) {
+      throw new SQLException(user + " is empty", SqlErrors.INVALID_AUTHORIZATION);
+    }
+    return name;
+  }
+
   /**
    * Reads the password, or returns null if none is configured. An unreadable secret is a login
    * failure.
    */
   public @Nullable String resolvePassword() throws SQLException {
+    return resolve(password);
+  }
+
+  private static @Nullable String resolve(SecretReference reference) throws SQLException {
     try {
-      return password.resolve();
+      return reference.resolve();
     } catch (IOException e) {
       throw new SQLException(e.getMessage(), SqlErrors.INVALID_AUTHORIZATION, e);
     }

@@ -162,7 +162,7 @@ final class ConnectionFactory implements DataSource {
       throws SQLException {
     if (!identity.equals(joined)) {
       throw new SQLException(
-          "the database was replaced or restored after this server connected to it",
+          "this server has yet to rejoin the database after a failover, restart or restore",
           SqlErrors.CONNECTION_FAILURE);
     }
     pooled.add(connection);
@@ -236,6 +236,7 @@ final class ConnectionFactory implements DataSource {
         // The unsupported setting rolled back the others.
         statement.execute(settings);
       }
+      OwnerRole.acquirePrivileges(connection, address);
       return connection;
     } catch (SQLException e) {
       connection.close();
@@ -253,7 +254,7 @@ final class ConnectionFactory implements DataSource {
   private Connection logIn(List<Host> hosts, PreferQueryMode queryMode) throws SQLException {
     String password = address.resolvePassword();
     Properties properties = new Properties();
-    properties.setProperty("user", address.user());
+    properties.setProperty("user", address.resolveUser());
     // Without one, the driver would send a password from ~/.pgpass to whichever host is set.
     properties.setProperty("password", password == null ? "" : password);
     properties.setProperty("sslmode", address.sslMode());

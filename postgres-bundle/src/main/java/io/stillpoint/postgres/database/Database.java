@@ -14,6 +14,7 @@ import io.stillpoint.support.coordination.EpochMark;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,8 @@ public final class Database implements AutoCloseable {
   private final HikariDataSource pool;
   private final ConnectionLeases leases;
   private final MembershipLock membership;
+  private final PrimaryFinder primaries;
+  private final DatabaseWatch watch;
   private final Retry retry = Retry.when(this::allowsRetry);
   private final RecentRefusals refusals = new RecentRefusals();
   private Deadline nextReconnect = Deadline.after(Duration.ZERO);
@@ -76,11 +79,18 @@ public final class Database implements AutoCloseable {
   private @Nullable DatabaseException outage;
 
   private Database(
-      String instance, HikariDataSource pool, int connections, MembershipLock membership) {
+      String instance,
+      HikariDataSource pool,
+      int connections,
+      MembershipLock membership,
+      PrimaryFinder primaries,
+      DatabaseWatch watch) {
     this.instance = instance;
     this.pool = pool;
     this.membership = membership;
     leases = new ConnectionLeases(instance, pool, connections, refusals);
+    this.primaries = primaries;
+    this.watch = watch;
   }
 
   /**
@@ -104,6 +114,7 @@ public final class Database implements AutoCloseable {
       connection.setNetworkTimeout(Runnable::run, SETUP_TIMEOUT_MILLIS);
       requireUsable(connection, address);
       Replication.read(connection).requireNotStalled(address);
+      OwnerRole.requireAccess(connection, address);
       Migrations.apply(connection, address);
     } catch (SQLException e) {
       throw SqlErrors.connectionFailure(e, address);
@@ -118,7 +129,13 @@ public final class Database implements AutoCloseable {
     config.setConnectionTimeout(ConnectionLeases.CONNECT_TIMEOUT_MILLIS);
     config.setValidationTimeout(ConnectionLeases.CONNECT_TIMEOUT_MILLIS);
     MembershipLock membership = MembershipLock.join(factory, address, mark);
-    return new Database(instance, new HikariDataSource(config), connections, membership);
+    return new Database(
+        instance,
+        new HikariDataSource(config),
+        connections,
+        membership,
+        factory.primaries(),
+        new DatabaseWatch(address));
   }
 
   /**
@@ -129,7 +146,7 @@ public final class Database implements AutoCloseable {
   public static boolean isInitialized(String instance, Address address, PrimaryMark primary)
       throws DatabaseException {
     try (Connection connection = findPrimary(instance, address, primary).openStateless()) {
-      return hasSchema(connection, address);
+      return Migrations.hasSchema(connection, address);
     } catch (SQLException e) {
       throw SqlErrors.connectionFailure(e, address);
     }
@@ -143,17 +160,17 @@ public final class Database implements AutoCloseable {
   public static void requireReadable(String instance, Address address, PrimaryMark primary)
       throws DatabaseException {
     try (Connection connection = findPrimary(instance, address, primary).openStateless()) {
-      if (hasSchema(connection, address)) {
+      if (Migrations.hasSchema(connection, address)) {
+        // A transaction, because a pooler may share this session.
+        connection.setAutoCommit(false);
+        OwnerRole.acquirePrivileges(connection, address);
+        OwnerRole.requireAccess(connection, address);
         Migrations.readableVersion(connection, address);
+        connection.rollback();
       }
     } catch (SQLException e) {
       throw SqlErrors.connectionFailure(e, address);
     }
-  }
-
-  private static boolean hasSchema(Connection connection, Address address) throws SQLException {
-    String table = address.schema() + ".migrations";
-    return Sql.queryText(connection, "SELECT to_regclass('" + table + "')") != null;
   }
 
   private static ConnectionFactory findPrimary(String instance, Address address, PrimaryMark mark)
@@ -468,6 +485,24 @@ public final class Database implements AutoCloseable {
         : refusals.latest().map(Refusal::message);
   }
 
+  /** Describes the primary that this server last connected to. */
+  public String primary() {
+    return primaries.describe();
+  }
+
+  /** Returns the number of sessions that block requests. Does not block. */
+  public int blockingSessions() {
+    return watch.blockingSessions();
+  }
+
+  /** Returns what the latest checks have found that needs an operator. Does not block. */
+  public List<String> warnings() {
+    List<String> warnings = new ArrayList<>(watch.warnings());
+    warnings.addAll(primaries.warnings());
+    membership.loginFailure().ifPresent(warnings::add);
+    return warnings;
+  }
+
   /** Returns this server's membership among the servers that use the database. */
   public MembershipLock membership() {
     return membership;
@@ -483,9 +518,15 @@ public final class Database implements AutoCloseable {
   public @Nullable DatabaseException checkOutage() {
     replaceReadOnlySessions();
     try {
+      if (membership.followLogin()) {
+        // The former login may lose its privileges.
+        pool.getHikariPoolMXBean().softEvictConnections();
+      }
       membership.refresh();
+      membership.lendConnection(watch::observe);
     } catch (DatabaseException e) {
       outage = e;
+      watch.forgetSessions();
       if (e.isSchemaMissing()) {
         return e;
       }

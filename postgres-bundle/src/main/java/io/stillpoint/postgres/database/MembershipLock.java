@@ -6,7 +6,9 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
@@ -53,12 +55,16 @@ public final class MembershipLock implements AutoCloseable {
   private volatile Replication replication = Replication.ASYNCHRONOUS;
   private @Nullable Connection connection;
   private int backendPid;
+  private volatile Optional<String> loginFailure = Optional.empty();
 
   /** The OID in the key of the held lock. It changes when the schema is dropped or restored. */
   private @Nullable String lockedRelation;
 
   /** The database on which the lock was last held. Null until the first connection. */
   private @Nullable DatabaseIdentity joinedIdentity;
+
+  /** The login that {@link #followLogin} last found in use. */
+  private String login = "";
 
   private boolean closed;
 
@@ -79,6 +85,7 @@ public final class MembershipLock implements AutoCloseable {
       throws DatabaseException {
     MembershipLock membership = new MembershipLock(factory, address, mark);
     membership.refresh();
+    membership.followLogin();
     return membership;
   }
 
@@ -150,6 +157,53 @@ public final class MembershipLock implements AutoCloseable {
     }
   }
 
+  /**
+   * Moves the lock to a new connection if the login's name has changed. The old connection keeps it
+   * meanwhile, so that the epoch stays, and for as long as the new login fails.
+   *
+   * @return whether the login differs from that at the previous call
+   */
+  synchronized boolean followLogin() {
+    Connection current = connection;
+    if (current == null) {
+      return false;
+    }
+    String previous = login;
+    String relation = lockedRelation;
+    try {
+      if (current.isClosed()) {
+        return false;
+      }
+      if (!address.resolveUser().equals(current.getMetaData().getUserName())) {
+        current = connectAndLock();
+        disconnect();
+        connection = current;
+        notified.set(true);
+      }
+      login = current.getMetaData().getUserName();
+      loginFailure = Optional.empty();
+    } catch (SQLException | DatabaseException e) {
+      lockedRelation = relation;
+      loginFailure =
+          Optional.of(
+              "The login %s cannot use the %s (%s). Correct its name, password or privileges; new connections need it."
+                  .formatted(address.user(), address.location(), e.getMessage()));
+    }
+    return !login.equals(previous);
+  }
+
+  /** Returns why the latest {@link #followLogin} has failed. Does not block. */
+  Optional<String> loginFailure() {
+    return loginFailure;
+  }
+
+  /** Runs queries that wait for no lock on the dedicated connection, if it is open. */
+  synchronized void lendConnection(Consumer<Connection> queries) {
+    if (connection != null) {
+      queries.accept(connection);
+    }
+  }
+
   private void exchangeNotifications(Connection connection) throws SQLException {
     if (notifyRequested.getAndSet(false)) {
       boolean sent = false;
@@ -185,6 +239,7 @@ public final class MembershipLock implements AutoCloseable {
         factory.restrictPool(null);
       }
       statement.execute("SET lock_timeout = 3000");
+      OwnerRole.requireAccess(candidate, address);
       lockedRelation = lockRelation(candidate);
       requireReadable(candidate);
       replication = Replication.read(candidate);

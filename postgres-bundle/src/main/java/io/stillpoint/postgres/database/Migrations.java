@@ -148,6 +148,7 @@ final class Migrations {
     connection.setAutoCommit(false);
     try {
       lock(connection, address);
+      OwnerRole.assume(connection, address);
       ItemsFunction.install(connection);
       connection.commit();
     } catch (SQLException e) {
@@ -168,6 +169,7 @@ final class Migrations {
       connection.setAutoCommit(false);
       try (Statement statement = connection.createStatement()) {
         lock(connection, address);
+        OwnerRole.assume(connection, address);
         initializeSchema(connection, statement, address);
         int current = readableVersion(connection, address, migrations);
         if (current < migration.version()) {
@@ -217,6 +219,18 @@ final class Migrations {
           false,
           null);
     }
+  }
+
+  /** Returns whether the schema has Stillpoint's tables. Needs no privileges. */
+  static boolean hasSchema(Connection connection, Address address) throws SQLException {
+    return Sql.queryText(connection, "SELECT min(tablename)" + fromFirstTable(address)) != null;
+  }
+
+  /** Selects the table that every initialized schema has. */
+  static String fromFirstTable(Address address) {
+    return " FROM pg_tables WHERE tablename = 'migrations' AND schemaname = '"
+        + address.schema()
+        + "'";
   }
 
   private static long count(Connection connection, String sql, Address address)

@@ -18,13 +18,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides which of a database's hosts is the current primary. The driver takes the first host that
  * accepts writes, but so does a former primary that has returned. This class therefore asks every
  * host for its timeline, and compares them with each other and with the {@link PrimaryMark}.
  *
- * <p>Only {@link #hostsInOrder} is thread-safe.
+ * <p>Only {@link #hostsInOrder}, {@link #describe} and {@link #warnings} are thread-safe.
  */
 final class PrimaryFinder {
   /** Opens a connection to one host. Both the login and later statements have a time limit. */
@@ -33,6 +35,7 @@ final class PrimaryFinder {
     Connection connect(Host host) throws SQLException;
   }
 
+  private static final Logger LOG = LoggerFactory.getLogger(PrimaryFinder.class);
   private static final Duration WATCH_INTERVAL = Duration.ofSeconds(2);
 
   private static final String SELECT_EVIDENCE =
@@ -41,7 +44,7 @@ final class PrimaryFinder {
           // By name, because only privileged roles can see sync_state.
           + " EXISTS (SELECT FROM pg_stat_replication WHERE ARRAY[lower(application_name), '*'] &&"
           + " regexp_split_to_array(lower(current_setting('synchronous_standby_names')), '[ ,()\"]+')),"
-          + " to_regclass('%s.migrations') IS NULL, EXISTS (SELECT"
+          + " NOT EXISTS (SELECT%s), EXISTS (SELECT"
           + MembershipLock.FROM_LOCKS
           + ")";
 
@@ -58,8 +61,13 @@ final class PrimaryFinder {
   /** The result of asking one host. */
   private sealed interface Result {}
 
-  private record Answer(Host host, DatabaseIdentity identity, Evidence evidence)
-      implements Result {}
+  private record Answer(Host host, DatabaseIdentity identity, Evidence evidence) implements Result {
+    boolean isFormerPrimaryOf(Answer current) {
+      return !identity.standby()
+          && identity.system().equals(current.identity().system())
+          && identity.timeline() < current.identity().timeline();
+    }
+  }
 
   private record Silence(Host host, SQLException cause) implements Result {}
 
@@ -70,6 +78,9 @@ final class PrimaryFinder {
 
   /** Null until the first search, and always if there is only one host. */
   private volatile @Nullable Answer primary;
+
+  private volatile String description = "";
+  private volatile List<String> warnings = List.of();
 
   private List<CompletableFuture<Result>> watching = List.of();
   private Deadline nextWatch = Deadline.after(WATCH_INTERVAL);
@@ -110,6 +121,7 @@ final class PrimaryFinder {
     }
     primary = choose(answers, silent);
     watching = List.of();
+    warnings = List.of();
   }
 
   /**
@@ -125,6 +137,39 @@ final class PrimaryFinder {
       throw new NoPrimaryException(
           address, "has just lost its primary. The instance reconnects automatically");
     }
+    String verified = hostsInOrder().get(0) + " (timeline " + connected.timeline() + ")";
+    if (!description.isEmpty() && !description.equals(verified)) {
+      LOG.info(
+          "Instance {}: the primary of database '{}' has changed from {} to {}",
+          instance,
+          address.database(),
+          description,
+          verified);
+    }
+    description = verified;
+  }
+
+  /** Returns the host and timeline that were last verified. */
+  String describe() {
+    return description;
+  }
+
+  /** Returns a warning for each former primary that has answered the latest inquiry. */
+  List<String> warnings() {
+    return warnings;
+  }
+
+  private void noteFormerPrimaries(Answer current) {
+    List<String> found = new ArrayList<>();
+    for (CompletableFuture<Result> finished : watching) {
+      if (finished.getNow(null) instanceof Answer former && former.isFormerPrimaryOf(current)) {
+        found.add(
+            ("%s is a former primary on timeline %s, and is still running. This server uses %s."
+                    + " Stop it or make it a standby, before another client writes to it.")
+                .formatted(former.host(), former.identity().timeline(), description));
+      }
+    }
+    warnings = List.copyOf(found);
   }
 
   /**
@@ -146,6 +191,7 @@ final class PrimaryFinder {
       }
     }
     if (nextWatch.hasPassed() && watching.stream().allMatch(CompletableFuture::isDone)) {
+      noteFormerPrimaries(found);
       watching = askAll(address.hosts().stream().filter(h -> !h.equals(found.host())).toList());
       nextWatch = Deadline.after(WATCH_INTERVAL);
     }
@@ -266,7 +312,8 @@ final class PrimaryFinder {
 
   private Evidence readEvidence(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(SELECT_EVIDENCE.formatted(address.schema()))) {
+        ResultSet row =
+            statement.executeQuery(SELECT_EVIDENCE.formatted(Migrations.fromFirstTable(address)))) {
       row.next();
       boolean synchronous = row.getBoolean(1);
       boolean hasStandby = row.getBoolean(2);

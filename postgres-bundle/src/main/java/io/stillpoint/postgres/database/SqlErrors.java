@@ -15,6 +15,7 @@ public final class SqlErrors {
   static final String INVALID_AUTHORIZATION = "28000";
   static final String TRANSACTION_RESOLUTION_UNKNOWN = "08007";
   static final String CONNECTION_FAILURE = "08006";
+  static final String INVALID_ROLE = "0P000";
   static final String IO_ERROR = "58030";
   private static final String UNDEFINED_TABLE = "42P01";
   private static final String UNIQUE_VIOLATION = "23505";
@@ -158,6 +159,12 @@ public final class SqlErrors {
           false,
           e);
     }
+    if (state.equals(INVALID_ROLE)) {
+      return new DatabaseException(
+          "The login cannot use the " + address.location() + ", because " + e.getMessage(),
+          false,
+          e);
+    }
     if (state.equals("3D000")) {
       return new DatabaseException(
           "There is no database '"
@@ -180,7 +187,7 @@ public final class SqlErrors {
     if (state.equals("42501")) {
       return new DatabaseException(
           "Role '"
-              + address.user()
+              + (address.ownerRole().isEmpty() ? address.user() : address.ownerRole())
               + "' lacks permission to initialize "
               + address.location()
               + " ("

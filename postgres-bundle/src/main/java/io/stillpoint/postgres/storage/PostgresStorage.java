@@ -277,10 +277,33 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
           if (!databases.isShared()) {
             gauges.addAll(databases.catalog().gauges("catalog_"));
           }
+          gauges.add(
+              new Gauge(
+                  "blocking_sessions",
+                  databases.blockingSessions(),
+                  "Sessions that block requests"));
           gauges.addAll(poller.state().gauges());
           return gauges;
         } catch (TransientException e) {
           return List.of();
+        }
+      }
+
+      @Override
+      public Optional<String> primary() {
+        return connected().map(Databases::primary);
+      }
+
+      @Override
+      public List<String> warnings() {
+        return connected().map(Databases::warnings).orElse(List.of());
+      }
+
+      private Optional<Databases> connected() {
+        try {
+          return Optional.of(current.get());
+        } catch (TransientException e) {
+          return Optional.empty();
         }
       }
 

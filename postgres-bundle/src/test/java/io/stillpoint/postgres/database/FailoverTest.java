@@ -92,6 +92,26 @@ class FailoverTest {
   }
 
   @Test
+  @Tag("HA-3")
+  void namesNewPrimaryAndWarnsWhileFormerOneRuns() throws Exception {
+    try (Database database = openBoth("server")) {
+      assertEquals("localhost:" + first.port() + " (timeline 1)", database.primary());
+      pair.promote();
+      await(
+          "a warning",
+          () ->
+              database.checkOutage() == null
+                  && database
+                      .warnings()
+                      .toString()
+                      .contains(first.port() + " is a former primary"));
+      assertEquals("localhost:" + second.port() + " (timeline 2)", database.primary());
+      first.crash();
+      await("it ends", () -> database.checkOutage() == null && database.warnings().isEmpty());
+    }
+  }
+
+  @Test
   void restartedAndNewServersRefuseFormerPrimary() throws Exception {
     openBoth("restarted").close();
     first.crash();
@@ -241,7 +261,8 @@ class FailoverTest {
   private Database open(String server, int... ports) throws DatabaseException {
     List<Host> hosts = IntStream.of(ports).mapToObj(port -> new Host("localhost", port)).toList();
     Address address =
-        new Address(hosts, "postgres", "plain", SecretReference.NONE, "stillpoint", "disable", "");
+        new Address(
+            hosts, "postgres", "plain", SecretReference.NONE, "stillpoint", "disable", "", "");
     lastMark = new PrimaryMark(new Note.InFile(folder.resolve(server)), true);
     return Database.open("test", address, 4, null, lastMark);
   }
