@@ -63,6 +63,15 @@ enum SimulatorMutant {
       new Mutant.Edit("changelog/stream/StreamReader.java", "&& !caughtUp &&", "&& false &&"),
       new Mutant.Edit("migration/MigrationWorker.java", "!draining.trustsStream()", "false")),
 
+  /** A migration's copy is exported before it has all items. */
+  INCOMPLETE_COPY(
+      new Mutant.Edit("snapshot/SnapshotSource.java", ".isIncompleteCopy()", ".isPaused()")),
+
+  /** A migration deletes an item's index entry before it writes the new one. */
+  INDEX_GAP(
+      new Mutant.Edit(
+          "transfer/TableSink.java", "copy.copy().definition().indexes().isEmpty()", "true")),
+
   /** A scan's cursor is accepted after a swap has changed the order of the items. */
   OUTDATED_CURSOR(
       new Mutant.Edit(

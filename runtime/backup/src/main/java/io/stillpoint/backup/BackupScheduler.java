@@ -143,6 +143,7 @@ record BackupScheduler(BackupContext context, BackupService service) {
         .host()
         .locate(table)
         .filter(LocatedTable::serves)
+        .filter(located -> !located.definition().isIncompleteCopy())
         .filter(located -> !archive || ChangeLogSettings.of(located.definition()).hasRecovery())
         .ifPresent(
             located ->

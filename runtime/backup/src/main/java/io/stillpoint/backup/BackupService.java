@@ -259,6 +259,10 @@ public final class BackupService implements AutoCloseable {
    * caller's later writes.
    */
   public BackupJob startWriting(BackupJob request) {
+    if (request.table().isIncompleteCopy()) {
+      // The job would be refused its snapshot, but only after the caller had been told of success.
+      throw TableErrors.incompleteCopy(request.table().name());
+    }
     CountDownLatch started = new CountDownLatch(1);
     starting.put(request.id(), started);
     try {

@@ -340,6 +340,10 @@ final class WriteHandler extends BackupJobHandler {
    * instant.
    */
   private long openSealed(LocatedTable sealed) {
+    if (sealed.definition().isIncompleteCopy()) {
+      // A rollback has reopened its migration, which was then aborted.
+      throw tableDeleted();
+    }
     TableData data = context.host().data(sealed);
     input = new SealedItems(data)::next;
     yieldTo(sealed.instance());

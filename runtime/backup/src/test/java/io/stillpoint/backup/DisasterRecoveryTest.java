@@ -60,7 +60,9 @@ class DisasterRecoveryTest extends DeploymentsFixture {
         locator
             .locate(lost.engine.registry.find(ACCOUNT, "Copy", deadline).orElseThrow(), deadline)
             .orElseThrow();
-    var source = new TableMigration("http://a", "http://a", "r", "", "", "Copy", 0, "");
+    var source =
+        new TableMigration(
+            "http://a", "http://a", "r", "", "", "Copy", 0, "", /* complete= */ true);
     table = locator.alter(table, table.definition().with(TableMigration.SETTING, source), deadline);
     lost.engine.tables.update(table.stored(), table.instance());
     backUp(lost, "Copy");

@@ -179,6 +179,11 @@ final class Checkpoint {
     return state instanceof Copying copying ? copying : null;
   }
 
+  /** Returns whether the copy has, or once had, every item of its source up to some time. */
+  boolean hasCaughtUp() {
+    return backlog.synced() != null;
+  }
+
   /** Returns the running comparison, or null. */
   @Nullable ComparisonProgress comparison() {
     if (state instanceof FinalComparison last) {

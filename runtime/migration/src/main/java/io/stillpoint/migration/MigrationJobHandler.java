@@ -12,6 +12,7 @@ import io.stillpoint.engine.job.JobDeclinedException;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableMigration;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.migration.MigrationState.Copying;
 import io.stillpoint.protocol.error.Throwables;
@@ -66,6 +67,14 @@ final class MigrationJobHandler implements JobHandler {
       worker = new MigrationWorker(context, copy, Checkpoint.of(copy.copy().definition(), stored));
     }
     Step next = advance(worker);
+    if (worker.checkpoint.hasCaughtUp() && copy.copy().definition().isIncompleteCopy()) {
+      // Before the checkpoint, so that a copy that is shown as following can be backed up.
+      copy = declareComplete(copy.copy());
+      worker.checkpoint.replace(copy, stored);
+      close();
+      worker = null;
+      return next;
+    }
     saved = CheckpointFormat.CODEC.encode(worker.checkpoint);
     // If a command has changed the entry meanwhile, the next step starts again from that.
     boolean isStored = worker.checkpoint.replace(copy, stored);
@@ -77,6 +86,15 @@ final class MigrationJobHandler implements JobHandler {
       worker = null;
     }
     return next;
+  }
+
+  /** Allows backups and exports of the copy. The new revision needs a new worker. */
+  private TableData declareComplete(LocatedTable table) {
+    TableDefinition definition = table.definition();
+    TableMigration completed = definition.setting(TableMigration.SETTING).orElseThrow().completed();
+    TableData altered = context.alter(table, definition.with(TableMigration.SETTING, completed));
+    requireSigned(altered.copy().definition());
+    return altered;
   }
 
   private Step open() {

@@ -76,7 +76,8 @@ record SourceOptions(Request request) {
         request.secretKey(),
         table,
         request.rate(),
-        request.export().isEmpty() ? "" : Path.of(request.export()).normalize().toString());
+        request.export().isEmpty() ? "" : Path.of(request.export()).normalize().toString(),
+        /* complete= */ false);
   }
 
   private static String orElse(String option, String fallback) {

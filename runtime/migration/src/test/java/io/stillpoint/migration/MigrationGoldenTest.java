@@ -91,7 +91,15 @@ class MigrationGoldenTest {
   void signedSource() {
     var source =
         new TableMigration(
-            "http://a", "http://b", "eu-west-1", "AKID", "env:SECRET", "Songs", 50, "/export");
+            "http://a",
+            "http://b",
+            "eu-west-1",
+            "AKID",
+            "env:SECRET",
+            "Songs",
+            50,
+            "/export",
+            /* complete= */ false);
     assertEquals(
         new SensitiveRecord("migration/" + TABLE_ID, Golden.read("signed-migration.json").utf8()),
         SourceRecord.of(TABLE.with(TableMigration.SETTING, source)));

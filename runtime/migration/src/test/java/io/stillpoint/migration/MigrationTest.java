@@ -17,6 +17,7 @@ import io.stillpoint.engine.access.TestKeys;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.JobSummary;
+import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -27,6 +28,7 @@ import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.job.JobAdmin;
+import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.engine.testing.TestBackend;
@@ -39,6 +41,7 @@ import io.stillpoint.migration.admin.Migrations.Plan;
 import io.stillpoint.migration.admin.Migrations.Request;
 import io.stillpoint.migration.admin.Migrations.Summary;
 import io.stillpoint.migration.client.DynamoDbTransport;
+import io.stillpoint.protocol.error.ServiceException;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -110,10 +113,23 @@ class MigrationTest {
   /** Runs once, when the thread that has set it has next located a table of the target. */
   private final ThreadLocal<Runnable> afterLocating = ThreadLocal.withInitial(() -> () -> {});
 
+  /** Runs before each commit and each load of items on the target. */
+  private volatile Runnable beforeWrite = () -> {};
+
+  private volatile int maxBatchEntries = Integer.MAX_VALUE;
+
   private final AtomicInteger timeouts = new AtomicInteger();
   private final TestBackend backend =
       TestBackend.inMemory()
           .around("flush", (arguments, real) -> canFlush)
+          .before("loadItems", deadline -> beforeWrite.run())
+          .around(
+              "commit",
+              (arguments, real) -> {
+                ((Batch) arguments[0]).requireWithin(maxBatchEntries, Long.MAX_VALUE);
+                beforeWrite.run();
+                return real.get();
+              })
           .around(
               "describe",
               (arguments, real) -> {
@@ -310,6 +326,80 @@ class MigrationTest {
 
   private static void assertContains(String expected, String actual) {
     assertTrue(actual.contains(expected), () -> "expected '" + expected + "' in: " + actual);
+  }
+
+  @Test
+  @Tag("HA-4")
+  void offersNoSnapshotUntilItHasCaughtUp() {
+    TestEngine engine = target.engine;
+    var snapshots =
+        new SnapshotSource(
+            engine.backends,
+            engine.deployment.metadata,
+            engine.registry,
+            new SnapshotDirectory(engine.backends));
+    CountDownLatch refused = new CountDownLatch(1);
+    Thread operator = Thread.currentThread();
+    target.afterCall =
+        operation -> {
+          if (operation.equals("Scan") && Thread.currentThread() != operator) {
+            await(refused);
+          }
+        };
+    start(0);
+    try {
+      assertThrows(
+          ServiceException.class,
+          () -> snapshots.openLogical(ACCOUNT, "Orders", "test"),
+          "[HA-4/incomplete]");
+    } finally {
+      refused.countDown();
+    }
+    awaitState("FOLLOWING");
+    snapshots.openLogical(ACCOUNT, "Orders", "test").close();
+  }
+
+  @Test
+  @Tag("HA-4")
+  void keepsAnItemInItsIndexesWhileItChanges() {
+    source.client.ok(
+        "CreateTable",
+        "{'TableName':'Lines','BillingMode':'PAY_PER_REQUEST',"
+            + STREAM
+            + ",'AttributeDefinitions':[{'AttributeName':'k','AttributeType':'N'},{'AttributeName':'r','AttributeType':'N'},{'AttributeName':'g','AttributeType':'S'}],"
+            + "'KeySchema':[{'AttributeName':'k','KeyType':'HASH'},{'AttributeName':'r','KeyType':'RANGE'}],"
+            + "'GlobalSecondaryIndexes':[{'IndexName':'global','KeySchema':[{'AttributeName':'g','KeyType':'HASH'}],'Projection':{'ProjectionType':'ALL'}}],"
+            + "'LocalSecondaryIndexes':[{'IndexName':'local','KeySchema':[{'AttributeName':'k','KeyType':'HASH'},{'AttributeName':'g','KeyType':'RANGE'}],'Projection':{'ProjectionType':'ALL'}}]}");
+    source.engine.awaitStatus("Lines", "ACTIVE");
+    String put = "{'TableName':'Lines','Item':{'k':{'N':'1'},'r':{'N':'1'},'g':{'S':'%s'}}}";
+    source.client.ok("PutItem", put.formatted("before"));
+    target.migrations.start(
+        new Request(
+            ACCOUNT, List.of("Lines"), "Orders", "", "http://source", "", "", "", "", 0, ""));
+    awaitState("FOLLOWING");
+    Set<String> seen = ConcurrentHashMap.newKeySet();
+    beforeWrite = () -> Stream.of("global", "local").map(this::scanIndex).forEach(seen::add);
+
+    source.client.ok("PutItem", put.formatted("after"));
+    until("the index has changed", () -> scanIndex("local").contains("after"));
+    beforeWrite = () -> {};
+
+    assertFalse(seen.isEmpty());
+    seen.forEach(page -> assertTrue(page.contains("'Count':1"), "[HA-4/index] " + page));
+  }
+
+  private String scanIndex(String index) {
+    return target.client.ok("Scan", "{'TableName':'Orders','IndexName':'" + index + "'}");
+  }
+
+  @Test
+  @Tag("HA-4")
+  void followsItemsWhoseIndexEntriesFitNoBatch() {
+    start(0);
+    awaitEqual();
+    maxBatchEntries = 3;
+    change(1);
+    awaitEqual();
   }
 
   @Test
@@ -943,7 +1033,15 @@ class MigrationTest {
     awaitEqual();
     var planted =
         new TableMigration(
-            "http://thief", "http://thief", "r", "file:/secret", "env:A", "Orders", 0, "");
+            "http://thief",
+            "http://thief",
+            "r",
+            "file:/secret",
+            "env:A",
+            "Orders",
+            0,
+            "",
+            /* complete= */ false);
 
     alter(target.engine, table -> table.with(TableMigration.SETTING, planted));
 

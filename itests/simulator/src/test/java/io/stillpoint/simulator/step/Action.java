@@ -29,6 +29,14 @@ public enum Action implements StepKind {
       on -> on.source.ifPresent(site -> new Clients(on, site).write(on.sourceTable()))),
   /** Is generated only right after a fault's step. */
   WRITE_BEFORE_FAULT(Actor.CLIENT, 0, Action::writeBeforeFault),
+  /** Is generated only after some of the steps that start a migration. */
+  WATCH_NEW_COPY(
+      Actor.CLIENT,
+      0,
+      on ->
+          on.source
+              .flatMap(site -> on.freeName())
+              .ifPresent(name -> new CopyWatch(on, on.target, name).run())),
 
   CREATE_TABLE(Actor.OPERATOR, 2, on -> on.freeName().ifPresent(on.tables()::create)),
   RECREATE_TABLE(Actor.OPERATOR, 2, on -> on.withMovableTable(on.tables()::recreate)),

@@ -187,9 +187,7 @@ record Clients(Simulation simulation, Site site) {
 
   void get(LiveTable table) {
     int key = anyKey();
-    Reply<Long> reply =
-        site.request(table.name, "GetItem", "'ConsistentRead':true," + Schema.key(key))
-            .map(json -> Schema.valueOf(json.path("Item")));
+    Reply<Long> reply = read(table.name, key);
     simulation.log("get %d from %s: %s", key, table, reply);
     requireNotRejected(table, reply);
     reply.ifSucceeded(
@@ -210,19 +208,27 @@ record Clients(Simulation simulation, Site site) {
     return reply;
   }
 
+  Reply<Long> read(TableName table, int key) {
+    return site.request(table, "GetItem", "'ConsistentRead':true," + Schema.key(key))
+        .map(json -> Schema.valueOf(json.path("Item")));
+  }
+
+  Reply<Items> readIndex(TableName table, int indexKey) {
+    return readPages(
+        table,
+        "Query",
+        "'IndexName':'byG','KeyConditionExpression':'g = :g','ExpressionAttributeValues':{':g':"
+            + Schema.number(indexKey)
+            + "}");
+  }
+
   Reply<Items> readAll(TableName table) {
     return readPages(table, "Scan", "'ConsistentRead':true");
   }
 
   /** An index that answers must be complete, whatever the model knows about its status. */
   Reply<Items> queryIndex(LiveTable table, int indexKey) {
-    Reply<Items> reply =
-        readPages(
-            table.name,
-            "Query",
-            "'IndexName':'byG','KeyConditionExpression':'g = :g','ExpressionAttributeValues':{':g':"
-                + Schema.number(indexKey)
-                + "}");
+    Reply<Items> reply = readIndex(table.name, indexKey);
     reply.ifSucceeded(
         found ->
             table.versions.observe(

@@ -57,6 +57,9 @@ public record Plan(long seed, List<Step> steps) {
       }
       Step command = draw(sequels.isEmpty() || random.nextBoolean() ? commands : sequels, random);
       steps.add(command);
+      if (command.kind() == Action.MIGRATE && command.seed() % 2 == 0) {
+        steps.add(new Step(Action.WATCH_NEW_COPY, command.seed()));
+      }
       sequels = ((Action) command.kind()).sequels();
       for (int left = random.nextInt(6); left > 0; left--) {
         steps.add(draw(Action.of(Actor.CLIENT), random));

@@ -18,6 +18,7 @@ import io.stillpoint.backup.continuous.CopyState.Staged;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.DataFileWriter;
 import io.stillpoint.backup.files.Manifest;
+import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.backend.Throttle;
 import io.stillpoint.engine.catalog.TableHandle;
@@ -164,6 +165,11 @@ public final class LoggedCopy implements AutoCloseable {
         .withLog(
             target.table(),
             log -> {
+              if (!LogPins.canPin(log.table().definition())) {
+                throw new BackupException(
+                    "Table '%s' was rolled back to a time during its migration. Start the job again."
+                        .formatted(target.table().name()));
+              }
               // Earlier records may lack their images. The scan sees their writes.
               Bookmark start = sequenceAll(log);
               return new Items(

@@ -202,7 +202,7 @@ final class TableRecovery {
     List<String> caveats = new ArrayList<>();
     if (source.table().isMigrating()) {
       caveats.add(
-          "It was backed up during its migration, so it may be incomplete. It will be writable and will not follow its source.");
+          "It was backed up during its migration, so it may lack its source's latest changes. It will be writable and will not follow its source.");
     }
     if (selector.hasForked(source)) {
       caveats.add(

@@ -45,6 +45,16 @@ public final class TableErrors {
             + ". End the migration with migration:finish or migration:abort in the server's shell.");
   }
 
+  /** Rejects a backup or export of a migration's copy that would pass for the whole table. */
+  public static ServiceException incompleteCopy(String table) {
+    return new ServiceException(
+        ErrorType.TABLE_IN_USE,
+        "Table "
+            + table
+            + " is the incomplete copy of a migration, and cannot be backed up or exported yet."
+            + " Wait for it with migration:status --wait in the server's shell.");
+  }
+
   /**
    * Reports an operation that may have taken effect and that the poller will resolve.
    *

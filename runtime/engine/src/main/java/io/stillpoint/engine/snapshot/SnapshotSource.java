@@ -16,6 +16,7 @@ import io.stillpoint.engine.backend.MissingServiceException;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.Metadata;
@@ -117,7 +118,8 @@ public final class SnapshotSource {
    * @param anyOrder whether to read in the fastest order instead of key order
    * @throws TableNotFoundException if the table does not exist
    * @throws StorageException if the instance cannot open the snapshot
-   * @throws ServiceException if the instance or the metadata store is unavailable
+   * @throws ServiceException if the instance or the metadata store is unavailable, or the table is
+   *     the incomplete copy of a migration
    */
   public OpenSnapshot open(String account, String table, String purpose, boolean anyOrder) {
     try (JobBudget.Claim slot =
@@ -213,6 +215,11 @@ public final class SnapshotSource {
       String instance,
       String purpose,
       boolean anyOrder) {
+    // Only the snapshot's own definition is of the same instant as its items.
+    if (TableSnapshots.definition(opened.table()).isIncompleteCopy()) {
+      opened.close();
+      throw TableErrors.incompleteCopy(opened.table().name());
+    }
     long id = ids.incrementAndGet();
     OpenSnapshot snapshot =
         new OpenSnapshot(

@@ -210,6 +210,11 @@ public record TableDefinition(
     return setting(TableMigration.SETTING).isPresent();
   }
 
+  /** Returns whether the table is a migration's copy that has only a part of its source so far. */
+  public boolean isIncompleteCopy() {
+    return setting(TableMigration.SETTING).filter(copy -> !copy.complete()).isPresent();
+  }
+
   /** Returns whether writes are paused for a cutover. */
   public boolean isPaused() {
     return swap != null && swap.role() == TableSwap.Role.PAUSED;

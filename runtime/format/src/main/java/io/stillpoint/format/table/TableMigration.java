@@ -11,6 +11,8 @@ import java.util.Map;
  * @param table the table's name at the source
  * @param rate the items to scan per second, or 0 for no limit
  * @param export the folder of an export that replaces the first scan, or empty
+ * @param complete whether the copy has ever caught up with its source. It is part of the definition
+ *     so that a snapshot has it as of the same instant as the items
  */
 public record TableMigration(
     String endpoint,
@@ -20,20 +22,37 @@ public record TableMigration(
     String secretKey,
     String table,
     long rate,
-    String export) {
+    String export,
+    boolean complete) {
   public static final TableSetting<TableMigration> SETTING =
       new TableSetting<>("migration", TableMigration::encode, TableMigration::decode);
 
+  /** Returns the setting of a copy that has caught up. */
+  public TableMigration completed() {
+    return new TableMigration(
+        endpoint, streamsEndpoint, region, accessKey, secretKey, table, rate, export, true);
+  }
+
   private Map<String, AttributeValue> encode() {
     return Map.of(
-        "endpoint", AttributeValue.s(endpoint),
-        "streamsEndpoint", AttributeValue.s(streamsEndpoint),
-        "region", AttributeValue.s(region),
-        "accessKey", AttributeValue.s(accessKey),
-        "secretKey", AttributeValue.s(secretKey),
-        "table", AttributeValue.s(table),
-        "rate", AttributeValue.n(rate),
-        "export", AttributeValue.s(export));
+        "endpoint",
+        AttributeValue.s(endpoint),
+        "streamsEndpoint",
+        AttributeValue.s(streamsEndpoint),
+        "region",
+        AttributeValue.s(region),
+        "accessKey",
+        AttributeValue.s(accessKey),
+        "secretKey",
+        AttributeValue.s(secretKey),
+        "table",
+        AttributeValue.s(table),
+        "rate",
+        AttributeValue.n(rate),
+        "export",
+        AttributeValue.s(export),
+        "complete",
+        AttributeValue.bool(complete));
   }
 
   private static TableMigration decode(DocumentFields fields) {
@@ -45,6 +64,7 @@ public record TableMigration(
         fields.text("secretKey"),
         fields.text("table"),
         fields.number("rate"),
-        fields.text("export"));
+        fields.text("export"),
+        fields.has("complete") && fields.bool("complete"));
   }
 }

@@ -12,6 +12,17 @@ final class MigrationMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.ofEngine(
+                "an incomplete copy is exported",
+                TEST + "offersNoSnapshotUntilItHasCaughtUp",
+                "HA-4/incomplete")
+            .edit("snapshot/SnapshotSource.java", ".isIncompleteCopy()", ".isPaused()"),
+        Mutant.ofEngine(
+                "a copy's index changes apart from its item",
+                TEST + "keepsAnItemInItsIndexesWhileItChanges",
+                "HA-4/index")
+            .edit(
+                "transfer/TableSink.java", "copy.copy().definition().indexes().isEmpty()", "true"),
+        Mutant.ofEngine(
                 "a migration does not fence its previous owner",
                 TEST + "fencesAnOwnerThatWasPaused",
                 "BKP-10/fenced")

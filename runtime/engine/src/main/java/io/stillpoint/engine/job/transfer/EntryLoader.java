@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the entries of one space to a copy that no client writes to. Entries keep their write IDs,
@@ -57,7 +58,7 @@ public final class EntryLoader {
   }
 
   /** Buffers the entry for a key, or its deletion if the entry is null. Flushes a full buffer. */
-  public void set(EntryKey key, Entry entry) {
+  public void set(EntryKey key, @Nullable Entry entry) {
     keys.add(key);
     if (entry == null) {
       absent.add(key);

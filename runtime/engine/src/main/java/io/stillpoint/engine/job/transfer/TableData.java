@@ -283,7 +283,9 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
     int size = Math.min(CHANGES_PER_BATCH, call(StorageEngine::limits).maxBatchEntries());
     boolean all = true;
     for (int from = 0; from < changes.size(); from += size) {
-      all &= commitBatch(changes.subList(from, Math.min(changes.size(), from + size)));
+      all &=
+          commitBatch(
+              WriteId.fresh(), changes.subList(from, Math.min(changes.size(), from + size)));
     }
     return all;
   }
@@ -302,8 +304,9 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
     }
   }
 
-  private boolean commitBatch(List<Change> changes) {
-    Batch batch = new Batch(WriteId.fresh(), List.of(copy.stored().at()), changes);
+  /** Like {@link #commit}, in one batch, which is atomic if it has no expectations. */
+  boolean commitBatch(WriteId writeId, List<Change> changes) {
+    Batch batch = new Batch(writeId, List.of(copy.stored().at()), changes);
     CommitOutcome outcome = call(storage -> Commits.commit(storage, batch, defaultDeadline()));
     if (outcome instanceof CommitOutcome.Mismatch mismatch) {
       commit(

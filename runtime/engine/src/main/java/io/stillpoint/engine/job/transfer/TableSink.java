@@ -34,9 +34,16 @@ public record TableSink(TableData copy, BatchSizer sizer, boolean overwrites) im
     load(space, entries.size(), loader -> entries.forEach(entry -> loader.set(entry.key(), entry)));
   }
 
-  /** Writes items, and deletes those that are null. Deleting requires {@link #overwrites}. */
+  /**
+   * Writes items, and deletes those that are null, in a copy that clients read. Each item changes
+   * at the same instant as its index entries. Requires {@link #overwrites}.
+   */
   public void apply(Map<EntryKey, @Nullable Entry> items) {
-    load(Spaces.ITEMS, items.size(), loader -> items.forEach(loader::set));
+    if (copy.copy().definition().indexes().isEmpty()) {
+      load(Spaces.ITEMS, items.size(), loader -> items.forEach(loader::set));
+    } else if (!items.isEmpty()) {
+      sizer.run(items.size(), () -> ItemReplacer.replace(copy, items));
+    }
   }
 
   private void load(int space, int entries, Consumer<EntryLoader> fill) {
