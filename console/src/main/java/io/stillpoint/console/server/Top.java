@@ -53,7 +53,8 @@ public final class Top extends ReadOnlyCommand {
   record Busiest(
       List<Usage.Traffic> tables,
       List<Usage.Traffic> accessKeys,
-      List<Usage.HotKey> partitionKeys) {}
+      List<Usage.HotKey> partitionKeys,
+      String partitionKeysScope) {}
 
   @Override
   protected String execute() {
@@ -70,7 +71,9 @@ public final class Top extends ReadOnlyCommand {
     List<Usage.HotKey> keys =
         invoker().may(Permission.READ_ITEMS) ? usage.partitionKeys() : List.of();
     return output.render(
-        new Busiest(first(totals(tables)), first(totals(accessKeys)), first(keys)), Top::format);
+        new Busiest(
+            first(totals(tables)), first(totals(accessKeys)), first(keys), "this server only"),
+        Top::format);
   }
 
   private List<Servers.Activity> otherServers() {
@@ -101,7 +104,9 @@ public final class Top extends ReadOnlyCommand {
   }
 
   private static String format(Busiest busiest) {
-    TextTable keys = new TextTable("PARTITION KEY", "ACCOUNT", "TABLE", "INDEX", "#ACCESSES/S");
+    TextTable keys =
+        new TextTable(
+            "PARTITION KEY (THIS SERVER ONLY)", "ACCOUNT", "TABLE", "INDEX", "#ACCESSES/S");
     for (Usage.HotKey key : busiest.partitionKeys()) {
       keys.row(key.key(), key.account(), key.table(), key.index(), rate(key.accessesPerSecond()));
     }

@@ -70,7 +70,7 @@ enum SimulatorMutant {
   /** A migration deletes an item's index entry before it writes the new one. */
   INDEX_GAP(
       new Mutant.Edit(
-          "transfer/TableSink.java", "copy.copy().definition().indexes().isEmpty()", "true")),
+          "job/transfer/TableSink.java", "copy.copy().definition().indexes().isEmpty()", "true")),
 
   /** A scan's cursor is accepted after a swap has changed the order of the items. */
   OUTDATED_CURSOR(

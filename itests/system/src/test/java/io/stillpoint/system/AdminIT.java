@@ -170,7 +170,8 @@ class AdminIT {
         "top shows the key",
         () -> {
           table.put(TestTable.key("hot-key"));
-          return admin.shell("top").contains("{\"S\":\"hot-key\"}");
+          String top = admin.shell("top");
+          return top.contains("THIS SERVER ONLY") && top.contains("{\"S\":\"hot-key\"}");
         });
     assertContains(admin.shell("top", "--json"), "\"name\":\"Busy\"");
     Workloads.await(
@@ -190,6 +191,7 @@ class AdminIT {
         .put(TestTable.with(TestTable.key("private-key"), "v", TestTable.s("x".repeat(390_000))));
     assertContains(LOG, "Slow request: operation=PutItem");
     assertContains(LOG, "status=200 account=000000000000 tables=Slow instance=local");
+    assertContains(LOG, "address=127.0.0.1");
     assertEquals(-1, LOG.indexOf("private-key"));
   }
 

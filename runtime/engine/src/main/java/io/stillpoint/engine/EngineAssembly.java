@@ -13,6 +13,7 @@ import io.stillpoint.engine.dynamodb.batch.BatchWriteItemOperation;
 import io.stillpoint.engine.dynamodb.dispatch.Dispatcher;
 import io.stillpoint.engine.dynamodb.dispatch.OperationRegistry;
 import io.stillpoint.engine.dynamodb.dispatch.RequestListener;
+import io.stillpoint.engine.dynamodb.dispatch.SlowRequestLog;
 import io.stillpoint.engine.dynamodb.dispatch.WorkerPool;
 import io.stillpoint.engine.dynamodb.item.GetItemOperation;
 import io.stillpoint.engine.dynamodb.item.SingleWriteOperations;
@@ -33,6 +34,7 @@ import io.stillpoint.engine.item.write.TokenSweeper;
 import io.stillpoint.engine.item.write.TransactionWriter;
 import io.stillpoint.engine.item.write.WriteCommitter;
 import io.stillpoint.engine.request.RequestHandler;
+import io.stillpoint.engine.time.RequestTimers;
 import io.stillpoint.protocol.expression.ExpressionCache;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.partiql.StatementCache;
@@ -64,6 +66,7 @@ public final class EngineAssembly implements AutoCloseable {
       Metadata metadata,
       Authenticator authenticator,
       RequestListener listener,
+      SlowRequestLog slowLog,
       CapacityMeter meter,
       BackendDirectory backends,
       TableDirectory tables,
@@ -73,9 +76,10 @@ public final class EngineAssembly implements AutoCloseable {
       InstantSource clock,
       MemoryBudget requestBudget,
       MemoryBudget responseBudget) {
-    TableAccess access = new TableAccess(backends, tables, workers);
+    RequestTimers timers = new RequestTimers();
+    TableAccess access = new TableAccess(backends, tables, workers, timers);
     tokenSweeper = new TokenSweeper(access, backends.batchSizers(), clock);
-    WriteCommitter committer = new WriteCommitter(access.workers());
+    WriteCommitter committer = new WriteCommitter(access.workers(), timers);
     TransactionAffinity affinity = new TransactionAffinity(metadata, clock);
     KeyReadLimiter keyReads = new KeyReadLimiter();
     DataPlane engine =
@@ -110,6 +114,8 @@ public final class EngineAssembly implements AutoCloseable {
         new Dispatcher(
             authenticator,
             listener,
+            slowLog,
+            timers,
             meter.quotas(),
             operationRegistry,
             backends,

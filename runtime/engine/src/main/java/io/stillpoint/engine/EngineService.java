@@ -14,6 +14,7 @@ import io.stillpoint.engine.catalog.RegistryCache;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
+import io.stillpoint.engine.dynamodb.dispatch.SlowRequestLog;
 import io.stillpoint.engine.dynamodb.quota.Quotas;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
@@ -85,9 +86,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
     Quotas quotas = new Quotas(backends.clock(), metadata, settings, tables);
     recorder =
         new RequestRecorder(
-            usage,
-            () -> settings.current().slowRequest(),
-            new RequestAuditor(authenticator, () -> settings.current().auditData()));
+            usage, new RequestAuditor(authenticator, () -> settings.current().auditData()));
     this.authenticator = authenticator;
     registrations = tables.registrations();
     engine =
@@ -95,6 +94,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
             metadata,
             authenticator,
             recorder,
+            new SlowRequestLog(() -> settings.current().slowRequest()),
             new CapacityMeter(quotas, usage),
             backends,
             tables,

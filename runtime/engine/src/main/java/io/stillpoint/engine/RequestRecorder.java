@@ -10,43 +10,31 @@ import io.stillpoint.engine.request.Request;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
-import io.stillpoint.protocol.model.TableRef;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Counts and audits completed requests, and logs the slow ones (OPS-7). Thread-safe. */
+/** Counts and audits completed requests (OPS-7). Thread-safe. */
 final class RequestRecorder implements RequestListener {
-  /** Outside the engine's logger hierarchy, so that it has its own rate limit. */
-  private static final Logger SLOW_LOG = LoggerFactory.getLogger("io.stillpoint.slow");
-
   private static final double NANOS_PER_SECOND = 1e9;
   private static final long[] BOUNDS_NANOS =
       RequestStatistics.BUCKET_BOUNDS.stream()
           .mapToLong(seconds -> Math.round(seconds * NANOS_PER_SECOND))
           .toArray();
 
-  private final Supplier<Duration> slowThreshold;
   private final RequestAuditor auditor;
   private final UsageTracker usage;
   private final Map<String, Map<String, Series>> byInstanceAndOperation = new ConcurrentHashMap<>();
 
-  /** Creates a recorder whose slow-request log is off while the threshold is zero. */
-  RequestRecorder(UsageTracker usage, Supplier<Duration> slowThreshold, RequestAuditor auditor) {
+  RequestRecorder(UsageTracker usage, RequestAuditor auditor) {
     this.usage = usage;
     this.auditor = auditor;
-    this.slowThreshold = slowThreshold;
   }
 
   @Override
@@ -69,22 +57,6 @@ final class RequestRecorder implements RequestListener {
     if (request.envelope() == null) {
       usage.addRequest(
           request.caller(), call == null ? List.of() : call.resources(), failure, bucket, nanos);
-    }
-    long threshold = slowThreshold.get().toNanos();
-    if (threshold > 0 && nanos >= threshold) {
-      List<String> tables =
-          call == null
-              ? List.of()
-              : call.resources().stream().map(TableRef::name).distinct().toList();
-      SLOW_LOG.info(
-          "Slow request: operation={} millis={} status={} account={} tables={} instance={} id={}",
-          operation,
-          TimeUnit.NANOSECONDS.toMillis(nanos),
-          error == null ? 200 : error.status(),
-          request.caller().account(),
-          String.join(",", tables).replaceAll("[^\\w.,-]", "?"),
-          instance,
-          request.id());
     }
   }
 

@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.time.RequestTimers;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
@@ -40,6 +41,7 @@ public final class TableAccess {
   private final BackendDirectory backends;
   private final TableDirectory tables;
   private final Executor workers;
+  private final RequestTimers timers;
 
   /**
    * Creates an accessor whose asynchronous methods never block.
@@ -48,6 +50,13 @@ public final class TableAccess {
    *     by the caller
    */
   public TableAccess(BackendDirectory backends, TableDirectory tables, Executor workers) {
+    this(backends, tables, workers, new RequestTimers());
+  }
+
+  /** Creates an accessor that also reports to the timers of requests. */
+  public TableAccess(
+      BackendDirectory backends, TableDirectory tables, Executor workers, RequestTimers timers) {
+    this.timers = timers;
     this.backends = backends;
     this.tables = tables;
     this.workers = workers;
@@ -193,6 +202,7 @@ public final class TableAccess {
       Function<TableHandle, CompletionStage<T>> attempt) {
     return new TableReloadLoop<>(
             workers,
+            timers.of(deadline),
             attempt,
             TableAccess::needsReload,
             (table, failure) -> requireChanged(table, reload(table, failure, deadline), failure))
@@ -265,6 +275,7 @@ public final class TableAccess {
     boolean usable = !cached.containsValue(null) && isColocated(cached);
     return new TableReloadLoop<Map<String, TableHandle>, T>(
             workers,
+            timers.of(deadline),
             opened ->
                 leased(opened.values().iterator().next(), storage -> call.apply(opened, storage)),
             TableAccess::needsReload,

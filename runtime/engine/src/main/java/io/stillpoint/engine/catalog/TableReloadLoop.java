@@ -2,6 +2,10 @@ package io.stillpoint.engine.catalog;
 
 import static java.util.Objects.requireNonNull;
 
+import io.stillpoint.engine.time.RequestTimer;
+import io.stillpoint.engine.time.RequestTimer.Phase;
+import io.stillpoint.engine.time.RequestTimer.Span;
+import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -20,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableReloadLoop<H, T> {
   private final Executor workers;
+  private final RequestTimer timer;
   private final Function<H, CompletionStage<T>> attempt;
   private final Predicate<RuntimeException> needsReload;
   private final BiFunction<H, RuntimeException, H> reload;
@@ -28,6 +33,7 @@ final class TableReloadLoop<H, T> {
   private @Nullable Supplier<H> loader;
 
   private @Nullable T result;
+  private Span phase = Span.NONE;
 
   /**
    * Creates a loop.
@@ -36,10 +42,12 @@ final class TableReloadLoop<H, T> {
    */
   TableReloadLoop(
       Executor workers,
+      RequestTimer timer,
       Function<H, CompletionStage<T>> attempt,
       Predicate<RuntimeException> needsReload,
       BiFunction<H, RuntimeException, H> reload) {
     this.workers = workers;
+    this.timer = timer;
     this.attempt = attempt;
     this.needsReload = needsReload;
     this.reload = reload;
@@ -51,11 +59,13 @@ final class TableReloadLoop<H, T> {
    */
   CompletionStage<T> run(@Nullable H cached, Supplier<H> open) {
     loader = cached == null ? open : null;
+    phase = timer.begin(Phase.DATABASE);
     return Stages.loop(
             () ->
                 loader == null
                     ? attempt(requireNonNull(cached))
                     : Stages.offload(workers, loader).thenCompose(this::attempt))
+        .whenComplete((done, failure) -> phase.end())
         .thenApply(done -> result);
   }
 
@@ -71,6 +81,11 @@ final class TableReloadLoop<H, T> {
               RuntimeException failure = Stages.unchecked(thrown);
               if (!needsReload.test(failure)) {
                 throw failure;
+              }
+              // A validation error is only checked against the latest definition.
+              if (!(failure instanceof ServiceException)) {
+                phase.end();
+                phase = timer.begin(Phase.RETRY);
               }
               loader = () -> reload.apply(handles, failure);
               return true;

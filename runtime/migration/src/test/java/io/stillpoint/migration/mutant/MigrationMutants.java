@@ -21,7 +21,9 @@ final class MigrationMutants {
                 TEST + "keepsAnItemInItsIndexesWhileItChanges",
                 "HA-4/index")
             .edit(
-                "transfer/TableSink.java", "copy.copy().definition().indexes().isEmpty()", "true"),
+                "job/transfer/TableSink.java",
+                "copy.copy().definition().indexes().isEmpty()",
+                "true"),
         Mutant.ofEngine(
                 "a migration does not fence its previous owner",
                 TEST + "fencesAnOwnerThatWasPaused",

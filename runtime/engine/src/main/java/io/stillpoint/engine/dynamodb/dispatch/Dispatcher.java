@@ -16,6 +16,10 @@ import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
+import io.stillpoint.engine.time.RequestTimer;
+import io.stillpoint.engine.time.RequestTimer.Phase;
+import io.stillpoint.engine.time.RequestTimer.Span;
+import io.stillpoint.engine.time.RequestTimers;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.ThrottledException;
 import io.stillpoint.protocol.json.Json;
@@ -69,6 +73,8 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
 
   private final Authenticator authenticator;
   private final RequestListener listener;
+  private final SlowRequestLog slowLog;
+  private final RequestTimers timers;
   private final Quotas quotas;
   private final OperationRegistry operations;
   private final AdmissionController admission;
@@ -93,6 +99,8 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
   public Dispatcher(
       Authenticator authenticator,
       RequestListener listener,
+      SlowRequestLog slowLog,
+      RequestTimers timers,
       Quotas quotas,
       OperationRegistry operations,
       BackendDirectory backends,
@@ -103,6 +111,8 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       MemoryBudget responseBudget) {
     this.authenticator = authenticator;
     this.listener = listener;
+    this.slowLog = slowLog;
+    this.timers = timers;
     this.quotas = quotas;
     this.operations = operations;
     admission = new AdmissionController(backends, access, home, admissionPool);
@@ -143,6 +153,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
     private final MemoryBudget.Reservation memory = requestBudget.newReservation();
     private final MemoryBudget.Reservation responseMemory = responseBudget.newReservation();
     private final long startNanos = System.nanoTime();
+    private final RequestTimer timer = slowLog.newTimer();
     private final @Nullable Envelope envelope;
     private final @Nullable String coding;
     private Request request;
@@ -160,9 +171,11 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
 
     /** Runs the next step on a pool, unless the request has to wait too long for it. */
     void continueOn(Executor pool, Runnable step) {
+      Span queued = timer.begin(Phase.QUEUE);
       try {
         pool.execute(
             () -> {
+              queued.end();
               if (parsers.isClosed()) {
                 reject(WorkerPool.shutdownError());
               } else if (System.nanoTime() - startNanos > MAX_PARSE_WAIT.toNanos()) {
@@ -240,8 +253,13 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       }
       Call parsed = call;
       long size = Math.max(request.body().length(), memory.bytes());
+      Span queued = timer.begin(Phase.QUEUE);
       Stages.call(() -> admission.admit(account(), request.operation(), parsed, size))
-          .whenComplete((entered, failure) -> start(parsed, entered, failure));
+          .whenComplete(
+              (entered, failure) -> {
+                queued.end();
+                start(parsed, entered, failure);
+              });
     }
 
     /** Returns the uncompressed body, and charges its size to the sender. */
@@ -271,13 +289,27 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
         return;
       }
       permits = entered;
-      Deadline deadline = Deadline.after(timeout);
+      Deadline deadline = timers.register(timer, timeout);
       Supplier<CompletionStage<Bytes>> run = () -> call.run(deadline, responseMemory);
-      CompletionStage<Bytes> body =
-          call.isBlocking()
-              ? Stages.offload(workers, run).thenCompose(stage -> stage)
-              : Stages.call(run);
-      body.whenComplete(this::finish);
+      CompletionStage<Bytes> body = call.isBlocking() ? runOnWorker(run) : Stages.call(run);
+      body.whenComplete(
+          (result, thrown) -> {
+            timers.remove(deadline);
+            finish(result, thrown);
+          });
+    }
+
+    /** Runs a blocking call, all of whose time counts as the database's. */
+    private CompletionStage<Bytes> runOnWorker(Supplier<CompletionStage<Bytes>> run) {
+      Span queued = timer.begin(Phase.QUEUE);
+      return Stages.offload(
+              workers,
+              () -> {
+                queued.end();
+                Span working = timer.begin(Phase.DATABASE);
+                return Stages.call(run).whenComplete((result, failure) -> working.end());
+              })
+          .thenCompose(stage -> stage);
     }
 
     private void finish(Bytes body, Throwable failure) {
@@ -320,7 +352,9 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
     private void respond(Response response) {
       try {
         String instance = call == null ? "" : admission.firstInstance(account(), call);
-        listener.record(request, json, call, instance, error, System.nanoTime() - startNanos);
+        long nanos = System.nanoTime() - startNanos;
+        listener.record(request, json, call, instance, error, nanos);
+        slowLog.record(request, envelope, call, instance, response.status(), nanos, timer);
       } finally {
         send(response);
       }

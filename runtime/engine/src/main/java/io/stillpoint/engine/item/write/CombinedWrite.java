@@ -18,6 +18,7 @@ final class CombinedWrite {
   private boolean closed;
 
   CombinedWrite(PendingWrite first) {
+    first.endPhase();
     members.add(first);
     writes = new ArrayList<>(first.writes);
     deadline = first.deadline;
@@ -25,6 +26,7 @@ final class CombinedWrite {
 
   /** Appends a request that {@link PendingWrite#combinesWith combines with} the first. */
   void add(PendingWrite member) {
+    member.endPhase();
     members.add(member);
     writes.addAll(member.writes);
     if (member.deadline.nanoTime() - deadline.nanoTime() < 0) {

@@ -285,6 +285,9 @@ final class OptimisticCommit {
                 new CommitOutcome.Transient("the deadline passed before the second attempt"))
             : new WriteConflictException(changed);
       }
+      if (!changed.isEmpty()) {
+        combined.members().forEach(PendingWrite::beginRetry);
+      }
       conflicts++;
       storedIsUnverified = false;
       return attemptOnSuitableThread();

@@ -3,6 +3,9 @@ package io.stillpoint.engine.item.write;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.time.RequestTimer;
+import io.stillpoint.engine.time.RequestTimer.Phase;
+import io.stillpoint.engine.time.RequestTimer.Span;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,11 +34,17 @@ final class PendingWrite {
 
   final CompletableFuture<List<WriteResult>> result = new CompletableFuture<>();
 
+  private final RequestTimer timer;
+  private Span phase;
+
   PendingWrite(
       StorageEngine storage,
       List<ItemWrite> writes,
       @Nullable IdempotencyGuard token,
-      Deadline deadline) {
+      Deadline deadline,
+      RequestTimer timer) {
+    this.timer = timer;
+    phase = timer.begin(Phase.QUEUE);
     this.storage = storage;
     this.writes = writes;
     this.token = token;
@@ -47,6 +56,16 @@ final class PendingWrite {
       blind &= write.isBlind();
     }
     blindMultiItem = blind && writes.size() > 1;
+  }
+
+  /** Ends the wait in the queue, or the last retry, for the request's timer. */
+  void endPhase() {
+    phase.end();
+  }
+
+  void beginRetry() {
+    phase.end();
+    phase = timer.begin(Phase.RETRY);
   }
 
   /** Returns whether a later write to the same key can be committed together with this one. */

@@ -5,6 +5,7 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.time.RequestTimers;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.support.concurrent.ExpiryTimer;
@@ -26,6 +27,7 @@ public final class WriteCommitter {
   private final ExpiryTimer timer = new ExpiryTimer(this::failExpired);
   private final MemoryBudget budget = MemoryBudget.forWrites();
   private final Executor workers;
+  private final RequestTimers timers;
 
   /**
    * Creates a committer.
@@ -34,6 +36,12 @@ public final class WriteCommitter {
    *     task, its exception fails the writes, which were not applied
    */
   public WriteCommitter(Executor workers) {
+    this(workers, new RequestTimers());
+  }
+
+  /** Creates a committer that also reports to the timers of requests. */
+  public WriteCommitter(Executor workers, RequestTimers timers) {
+    this.timers = timers;
     this.workers = workers;
   }
 
@@ -52,7 +60,7 @@ public final class WriteCommitter {
       @Nullable IdempotencyGuard token,
       Deadline deadline) {
     requireNotPaused(writes);
-    PendingWrite write = new PendingWrite(storage, writes, token, deadline);
+    PendingWrite write = new PendingWrite(storage, writes, token, deadline, timers.of(deadline));
     if (queues.add(write)) {
       run(new CombinedWrite(write));
     } else {
@@ -91,6 +99,7 @@ public final class WriteCommitter {
         .whenComplete(
             (plan, failure) -> {
               memory.close();
+              combined.members().forEach(PendingWrite::endPhase);
               if (failure == null) {
                 next.run();
                 combined.complete(plan);

@@ -39,11 +39,14 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Runs the request path on a given storage engine, without OSGi or a control plane. */
 public final class Server implements AutoCloseable {
   public static final String INSTANCE = "local";
 
+  volatile Duration slowThreshold = Duration.ZERO;
+  final List<String> slowLines = new CopyOnWriteArrayList<>();
   final TestClock clock = new TestClock();
   final BackendDirectory backends = new BackendDirectory(true, clock);
   final TestDeployment deployment = TestDeployment.on(backends, () -> INSTANCE);
@@ -93,6 +96,7 @@ public final class Server implements AutoCloseable {
             deployment.metadata,
             Authenticator.NONE,
             (request, body, call, instance, error, nanos) -> {},
+            new SlowRequestLog(() -> slowThreshold, slowLines::add),
             new CapacityMeter(
                 new Quotas(
                     backends.clock(), deployment.metadata, new SettingsSource(Map.of()), tables),
