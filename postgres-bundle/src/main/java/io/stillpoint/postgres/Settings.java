@@ -2,6 +2,7 @@ package io.stillpoint.postgres;
 
 import static io.stillpoint.support.config.SettingTypes.integer;
 import static io.stillpoint.support.config.SettingTypes.matching;
+import static io.stillpoint.support.config.SettingTypes.millis;
 import static io.stillpoint.support.config.SettingTypes.nonEmptyListOf;
 import static io.stillpoint.support.config.SettingTypes.oneOf;
 import static io.stillpoint.support.config.SettingTypes.secret;
@@ -9,6 +10,7 @@ import static io.stillpoint.support.config.SettingTypes.text;
 
 import io.stillpoint.postgres.database.Address;
 import io.stillpoint.postgres.database.Address.Host;
+import io.stillpoint.postgres.database.SessionLease;
 import io.stillpoint.support.config.InstanceKeys;
 import io.stillpoint.support.config.InstanceSettings;
 import io.stillpoint.support.config.SecretReference;
@@ -142,6 +144,13 @@ public record Settings(
 
   private static final Setting<Integer> SLOTS = SlotsSetting.declare(SCHEMA, CONNECTIONS);
 
+  private static final Setting<Duration> SESSION_LEASE =
+      SCHEMA
+          .declare("sessionLeaseMillis", millis(1_000, 3_600_000))
+          .defaultsTo(SessionLease.DEFAULT.duration().toMillis())
+          .describedAs(
+              "How long a [silent server](../backends/postgres.md#when-a-server-falls-silent) keeps its locks and snapshots.");
+
   private static final Setting<String> CATALOG_DATABASE =
       SCHEMA
           .declare("catalogDatabase", text("the name of an existing database"))
@@ -217,7 +226,8 @@ public record Settings(
             values.get(DATABASE_SCHEMA),
             values.get(SSL_MODE),
             values.get(SSL_ROOT_CERTIFICATE),
-            values.find(OWNER_ROLE).orElse(""));
+            values.find(OWNER_ROLE).orElse(""),
+            new SessionLease(values.get(SESSION_LEASE)));
     return new Settings(
         instance,
         address,
@@ -247,7 +257,8 @@ public record Settings(
         data.schema(),
         data.sslMode(),
         data.sslRootCertificate(),
-        values.find(CATALOG_OWNER_ROLE).orElse(data.ownerRole()));
+        values.find(CATALOG_OWNER_ROLE).orElse(data.ownerRole()),
+        data.lease());
   }
 
   /** Gives each host its port, as libpq does. */

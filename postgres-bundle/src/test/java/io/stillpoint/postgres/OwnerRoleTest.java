@@ -19,6 +19,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.database.Address;
+import io.stillpoint.postgres.database.SessionLease;
 import io.stillpoint.postgres.snapshot.StepListener;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.support.concurrent.Wait;
@@ -166,7 +167,8 @@ class OwnerRoleTest {
         "stillpoint",
         "disable",
         "",
-        owner);
+        owner,
+        SessionLease.DEFAULT);
   }
 
   private RunningInstance serving(String user, String owner) {

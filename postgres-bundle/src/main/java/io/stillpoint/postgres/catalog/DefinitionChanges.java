@@ -161,6 +161,8 @@ final class DefinitionChanges {
       } catch (StorageException e) {
         return new Resolution(row, null, Failures.message(e));
       }
+      // Without the row lock, the original caller may have rolled back before the touch.
+      session.requireLocksHeld();
     }
     WriteOutcome<Void> outcome = data.submit(s -> DataSteps.alter(s, row, altered), deadline);
     if (outcome instanceof WriteOutcome.Unknown<Void> unknown) {

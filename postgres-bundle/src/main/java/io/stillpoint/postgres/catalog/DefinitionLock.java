@@ -77,7 +77,9 @@ public final class DefinitionLock implements AutoCloseable {
     }
     lockAndRead(connection.session());
     afterDefinitionRead.run();
-    return row == null ? null : PinnedTable.find(session, row, pending);
+    PinnedTable pinned = row == null ? null : PinnedTable.find(session, row, pending);
+    connection.session().requireLocksHeld();
+    return pinned;
   }
 
   /** Releases the lock and the catalog connection. Idempotent. */

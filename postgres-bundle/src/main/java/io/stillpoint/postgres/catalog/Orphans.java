@@ -120,7 +120,15 @@ public final class Orphans {
     List<String> dropped =
         databases.isShared()
             ? drop(catalog, table, relations)
-            : databases.data().write(session -> drop(session, table, relations), deadline);
+            : databases
+                .data()
+                .write(
+                    session -> {
+                      List<String> uncommitted = drop(session, table, relations);
+                      catalog.requireLocksHeld();
+                      return uncommitted;
+                    },
+                    deadline);
     Catalog.removeRow(catalog, table);
     return dropped;
   }

@@ -47,6 +47,10 @@ final class RelationDrops {
   private static Result tryDrop(Session session, List<String> relations, long budgetMillis)
       throws SQLException {
     BlockingSession.cancelIndexBuilds(session, relations);
+    String usualTimeout =
+        session
+            .find("SELECT current_setting('lock_timeout')", row -> row.getString(1))
+            .orElseThrow();
     session.execute("SAVEPOINT drops");
     long end = System.nanoTime() + budgetMillis * 1_000_000;
     try {
@@ -55,7 +59,7 @@ final class RelationDrops {
         session.execute("SET LOCAL lock_timeout = " + millis);
         session.execute("DROP TABLE IF EXISTS " + relation);
       }
-      session.execute("SET LOCAL lock_timeout = 0");
+      session.execute("SET LOCAL lock_timeout = '" + usualTimeout + "'");
       return Result.DROPPED;
     } catch (SQLException e) {
       if (SqlErrors.isConnectionLost(e) || session.isCanceled()) {

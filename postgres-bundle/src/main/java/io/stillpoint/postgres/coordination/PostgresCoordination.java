@@ -11,7 +11,6 @@ import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.catalog.Databases;
 import io.stillpoint.postgres.database.Database;
-import io.stillpoint.postgres.database.MembershipLock;
 import io.stillpoint.support.coordination.EpochSql;
 import io.stillpoint.support.coordination.TransferSql;
 import java.util.Optional;
@@ -88,7 +87,8 @@ public final class PostgresCoordination implements CoordinationStore, StoreTrans
 
   @Override
   public boolean hasOtherServers(Deadline deadline) {
-    return databases.get().catalog().read(MembershipLock::hasOtherServers, deadline);
+    Database catalog = databases.get().catalog();
+    return catalog.read(catalog.membership()::hasOtherServers, deadline);
   }
 
   @Override

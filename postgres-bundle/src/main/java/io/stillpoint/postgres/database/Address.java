@@ -3,6 +3,7 @@ package io.stillpoint.postgres.database;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param sslRootCertificate the path of the CA certificate, or an empty string
  * @param ownerRole the {@link OwnerRole}, or an empty string to infer it. It must contain no
  *     quotation mark or backslash.
+ * @param lease the lease of every session
  */
 public record Address(
     List<Host> hosts,
@@ -29,7 +31,8 @@ public record Address(
     String schema,
     String sslMode,
     String sslRootCertificate,
-    String ownerRole) {
+    String ownerRole,
+    SessionLease lease) {
   /** A host name or IP address, with its port. */
   public record Host(String name, int port) {
     /** Returns the form for a JDBC URL, in which an IPv6 address needs brackets. */
@@ -66,7 +69,22 @@ public record Address(
         schema,
         sslMode,
         sslRootCertificate,
-        "");
+        "",
+        SessionLease.DEFAULT);
+  }
+
+  /** Returns a copy whose sessions have another lease. */
+  public Address withSessionLease(Duration duration) {
+    return new Address(
+        hosts,
+        database,
+        user,
+        password,
+        schema,
+        sslMode,
+        sslRootCertificate,
+        ownerRole,
+        new SessionLease(duration));
   }
 
   /** Returns the name of the first host. */

@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -54,16 +55,12 @@ final class ConnectionFactory implements DataSource {
           + " SET enable_sort = off; SET enable_hashjoin = off; SET enable_mergejoin = off;"
           + " SET max_parallel_workers_per_gather = 0; SET plan_cache_mode = force_generic_plan";
 
-  /**
-   * Overrides idle timeouts of the database or role. They would terminate the snapshot of a slow
-   * export or swap, and the connection that holds the membership lock.
-   */
-  private static final String NO_IDLE_TIMEOUTS =
-      "SET idle_in_transaction_session_timeout = 0; SET idle_session_timeout = 0";
+  /** How often the pool must use an idle connection. HikariCP allows no less. */
+  static final Duration POOL_KEEPALIVE = Duration.ofSeconds(30);
 
-  /** Lets PostgreSQL detect a failed client machine and release its locks promptly. */
-  private static final String KEEPALIVES =
-      "SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 3";
+  /** Between transactions, a pooled session holds nothing but one of {@code max_connections}. */
+  private static final String POOLED_IDLE_TIMEOUT =
+      "SET idle_session_timeout = " + POOL_KEEPALIVE.multipliedBy(2).toMillis();
 
   /** Each call has its own deadline. A limit that suits requests would fail every bulk load. */
   private static final String NO_STATEMENT_TIMEOUT = "SET statement_timeout = 0";
@@ -148,7 +145,7 @@ final class ConnectionFactory implements DataSource {
    */
   @Override
   public Connection getConnection() throws SQLException {
-    Connection connection = connect();
+    Connection connection = connect(address.lease().settings() + "; " + POOLED_IDLE_TIMEOUT);
     try {
       addToPool(connection.unwrap(PgConnection.class), DatabaseIdentity.of(connection, address));
       return clearNetworkTimeout(connection);
@@ -174,7 +171,7 @@ final class ConnectionFactory implements DataSource {
    * @throws NoPrimaryException if the driver has reached a standby or a former primary
    */
   Connection open() throws SQLException {
-    Connection connection = connect();
+    Connection connection = connect(address.lease().settings());
     try {
       primaries.verify(DatabaseIdentity.of(connection, address));
       return clearNetworkTimeout(connection);
@@ -212,7 +209,7 @@ final class ConnectionFactory implements DataSource {
   }
 
   /** Opens a connection whose network timeout is still the login timeout. */
-  private Connection connect() throws SQLException {
+  private Connection connect(String leaseSettings) throws SQLException {
     Connection connection = logIn(primaries.hostsInOrder(), PreferQueryMode.EXTENDED);
     try (Statement statement = connection.createStatement()) {
       // Not sent as startup parameters, which PgBouncer rejects or discards.
@@ -223,8 +220,7 @@ final class ConnectionFactory implements DataSource {
               NO_STATEMENT_TIMEOUT,
               SEND_WARNINGS,
               PLANNER_OPTIONS,
-              NO_IDLE_TIMEOUTS,
-              KEEPALIVES,
+              leaseSettings,
               DURABILITY_AND_ISOLATION,
               NO_TRANSACTION_TIMEOUT);
       try {

@@ -8,6 +8,7 @@ import io.stillpoint.support.concurrent.CallWatchdog.Call;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -32,13 +33,19 @@ final class ConnectionLeases implements AutoCloseable {
   private final String instance;
   private final HikariDataSource pool;
   private final RecentRefusals refusals;
+  private final LeaseRenewer renewer;
   private final Semaphore free;
   private final CallWatchdog watchdog;
   private volatile @Nullable String abortReason;
 
   ConnectionLeases(
-      String instance, HikariDataSource pool, int connections, RecentRefusals refusals) {
+      String instance,
+      HikariDataSource pool,
+      int connections,
+      RecentRefusals refusals,
+      LeaseRenewer renewer) {
     this.refusals = refusals;
+    this.renewer = renewer;
     this.instance = instance;
     this.pool = pool;
     free = new Semaphore(connections, true);
@@ -49,10 +56,12 @@ final class ConnectionLeases implements AutoCloseable {
   final class Lease implements AutoCloseable {
     private final Connection connection;
     private final Call call;
+    private final LeaseRenewer.Renewal renewal;
 
-    private Lease(Connection connection, Call call) {
+    private Lease(Connection connection, Call call, LeaseRenewer.Renewal renewal) {
       this.connection = connection;
       this.call = call;
+      this.renewal = renewal;
     }
 
     Session session() {
@@ -66,6 +75,9 @@ final class ConnectionLeases implements AutoCloseable {
     /** Rolls back any open transaction and returns the connection to the pool. */
     @Override
     public void close() {
+      if (!renewal.stop(call.isKilled() ? Duration.ZERO : CallWatchdog.GRACE_PERIOD)) {
+        call.kill();
+      }
       rollback();
       call.end();
 
@@ -136,7 +148,7 @@ final class ConnectionLeases implements AutoCloseable {
       Call call =
           watchdog.watch(deadline, physical::cancelQuery, () -> ConnectionFactory.abort(physical));
       lent = true;
-      return new Lease(connection, call);
+      return new Lease(connection, call, renewer.start(physical));
     } finally {
       if (!lent) {
         try {

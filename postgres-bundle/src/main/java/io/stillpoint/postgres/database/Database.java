@@ -71,6 +71,7 @@ public final class Database implements AutoCloseable {
   private final MembershipLock membership;
   private final PrimaryFinder primaries;
   private final DatabaseWatch watch;
+  private final LeaseRenewer renewer;
   private final Retry retry = Retry.when(this::allowsRetry);
   private final RecentRefusals refusals = new RecentRefusals();
   private Deadline nextReconnect = Deadline.after(Duration.ZERO);
@@ -84,13 +85,15 @@ public final class Database implements AutoCloseable {
       int connections,
       MembershipLock membership,
       PrimaryFinder primaries,
-      DatabaseWatch watch) {
+      DatabaseWatch watch,
+      LeaseRenewer renewer) {
     this.instance = instance;
     this.pool = pool;
     this.membership = membership;
-    leases = new ConnectionLeases(instance, pool, connections, refusals);
+    leases = new ConnectionLeases(instance, pool, connections, refusals, renewer);
     this.primaries = primaries;
     this.watch = watch;
+    this.renewer = renewer;
   }
 
   /**
@@ -115,6 +118,8 @@ public final class Database implements AutoCloseable {
       requireUsable(connection, address);
       Replication.read(connection).requireNotStalled(address);
       OwnerRole.requireAccess(connection, address);
+      // A silent server may hold the migration lock.
+      new StalledSessions(address).endExpired(connection);
       Migrations.apply(connection, address);
     } catch (SQLException e) {
       throw SqlErrors.connectionFailure(e, address);
@@ -125,17 +130,25 @@ public final class Database implements AutoCloseable {
     config.setMaximumPoolSize(connections);
     config.setMinimumIdle(MIN_IDLE_CONNECTIONS);
     config.setIdleTimeout(IDLE_TIMEOUT.toMillis());
+    config.setKeepaliveTime(ConnectionFactory.POOL_KEEPALIVE.toMillis());
     config.setInitializationFailTimeout(-1);
     config.setConnectionTimeout(ConnectionLeases.CONNECT_TIMEOUT_MILLIS);
     config.setValidationTimeout(ConnectionLeases.CONNECT_TIMEOUT_MILLIS);
-    MembershipLock membership = MembershipLock.join(factory, address, mark);
-    return new Database(
-        instance,
-        new HikariDataSource(config),
-        connections,
-        membership,
-        factory.primaries(),
-        new DatabaseWatch(address));
+    LeaseRenewer renewer = new LeaseRenewer(instance, address.lease());
+    try {
+      MembershipLock membership = MembershipLock.join(factory, address, mark, renewer);
+      return new Database(
+          instance,
+          new HikariDataSource(config),
+          connections,
+          membership,
+          factory.primaries(),
+          new DatabaseWatch(address),
+          renewer);
+    } catch (DatabaseException | RuntimeException e) {
+      renewer.close();
+      throw e;
+    }
   }
 
   /**
@@ -499,6 +512,7 @@ public final class Database implements AutoCloseable {
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>(watch.warnings());
     warnings.addAll(primaries.warnings());
+    warnings.addAll(membership.leaseWarnings());
     membership.loginFailure().ifPresent(warnings::add);
     return warnings;
   }
@@ -583,5 +597,6 @@ public final class Database implements AutoCloseable {
     pool.close();
     leases.close();
     membership.close();
+    renewer.close();
   }
 }

@@ -6,12 +6,16 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
+import org.postgresql.jdbc.PgConnection;
 
 /**
  * Registers this server as a user of a database by holding a shared advisory lock on a dedicated
@@ -43,19 +47,27 @@ public final class MembershipLock implements AutoCloseable {
           + " AND objsubid = 2 AND classid = "
           + 0x53745045;
 
-  private static final String COUNT_SERVERS =
-      "SELECT count(DISTINCT pid)" + FROM_LOCKS + " AND objid = 'recovery_epoch'::regclass::oid";
+  private static final String HAS_OTHER_HOLDER =
+      "SELECT count(*) > 0"
+          + FROM_LOCKS
+          + " AND objid = 'recovery_epoch'::regclass::oid AND pid <> ?";
 
   private final ConnectionFactory factory;
   private final Address address;
   private final @Nullable EpochMark mark;
+  private final LeaseRenewer renewer;
+  private final StalledSessions stalledSessions;
   private final String channel;
   private final AtomicBoolean notifyRequested = new AtomicBoolean();
   private final AtomicBoolean notified = new AtomicBoolean();
   private volatile Replication replication = Replication.ASYNCHRONOUS;
   private @Nullable Connection connection;
-  private int backendPid;
   private volatile Optional<String> loginFailure = Optional.empty();
+
+  /** Keeps the lock while the instance's thread is held up, as by its other database. */
+  private LeaseRenewer.@Nullable Renewal renewal;
+
+  private volatile int backendPid;
 
   /** The OID in the key of the held lock. It changes when the schema is dropped or restored. */
   private @Nullable String lockedRelation;
@@ -68,10 +80,13 @@ public final class MembershipLock implements AutoCloseable {
 
   private boolean closed;
 
-  private MembershipLock(ConnectionFactory factory, Address address, @Nullable EpochMark mark) {
+  private MembershipLock(
+      ConnectionFactory factory, Address address, @Nullable EpochMark mark, LeaseRenewer renewer) {
     this.factory = factory;
     this.address = address;
     this.mark = mark;
+    this.renewer = renewer;
+    stalledSessions = new StalledSessions(address);
     channel = "stillpoint:" + address.schema();
   }
 
@@ -81,9 +96,10 @@ public final class MembershipLock implements AutoCloseable {
    * @param mark the epoch mark, or null
    * @throws DatabaseException if the database is unreachable or the mark cannot be read or written
    */
-  static MembershipLock join(ConnectionFactory factory, Address address, @Nullable EpochMark mark)
+  static MembershipLock join(
+      ConnectionFactory factory, Address address, @Nullable EpochMark mark, LeaseRenewer renewer)
       throws DatabaseException {
-    MembershipLock membership = new MembershipLock(factory, address, mark);
+    MembershipLock membership = new MembershipLock(factory, address, mark, renewer);
     membership.refresh();
     membership.followLogin();
     return membership;
@@ -101,9 +117,9 @@ public final class MembershipLock implements AutoCloseable {
     return notified.getAndSet(false);
   }
 
-  /** Returns whether more than one server holds the lock for the session's schema. */
-  public static boolean hasOtherServers(Session session) throws SQLException {
-    return session.find(COUNT_SERVERS, row -> row.getInt(1)).orElseThrow() > 1;
+  /** Returns whether another server holds the lock, which this one may have lost with its lease. */
+  public boolean hasOtherServers(Session session) throws SQLException {
+    return session.isTrue(HAS_OTHER_HOLDER, backendPid);
   }
 
   /** Returns whether synchronous standbys were configured at the latest refresh. */
@@ -117,8 +133,8 @@ public final class MembershipLock implements AutoCloseable {
   }
 
   /**
-   * Reacquires the lock if the connection was lost or the primary replaced, then sends and receives
-   * notifications.
+   * Reacquires the lock if the connection was lost or the primary replaced, then ends {@link
+   * StalledSessions}, and sends and receives notifications.
    */
   synchronized void refresh() throws DatabaseException {
     try {
@@ -138,13 +154,16 @@ public final class MembershipLock implements AutoCloseable {
           factory.primaries().search();
         }
         connection = connectAndLock();
+        renewal = renewer.start(connection.unwrap(PgConnection.class));
         if (rejoining) {
           // Notifications may have been missed while disconnected.
           notified.set(true);
         }
       }
       replication = Replication.read(connection);
+      stalledSessions.endExpired(connection);
       exchangeNotifications(connection);
+      Objects.requireNonNull(renewal).postpone();
     } catch (NoPrimaryException e) {
       factory.restrictPool(null);
       throw SqlErrors.connectionFailure(e, address);
@@ -170,6 +189,7 @@ public final class MembershipLock implements AutoCloseable {
     }
     String previous = login;
     String relation = lockedRelation;
+    int pid = backendPid;
     try {
       if (current.isClosed()) {
         return false;
@@ -178,12 +198,14 @@ public final class MembershipLock implements AutoCloseable {
         current = connectAndLock();
         disconnect();
         connection = current;
+        renewal = renewer.start(current.unwrap(PgConnection.class));
         notified.set(true);
       }
       login = current.getMetaData().getUserName();
       loginFailure = Optional.empty();
     } catch (SQLException | DatabaseException e) {
       lockedRelation = relation;
+      backendPid = pid;
       loginFailure =
           Optional.of(
               "The login %s cannot use the %s (%s). Correct its name, password or privileges; new connections need it."
@@ -195,6 +217,11 @@ public final class MembershipLock implements AutoCloseable {
   /** Returns why the latest {@link #followLogin} has failed. Does not block. */
   Optional<String> loginFailure() {
     return loginFailure;
+  }
+
+  /** Returns what keeps this server from ending a silent one's sessions. Does not block. */
+  List<String> leaseWarnings() {
+    return stalledSessions.warnings();
   }
 
   /** Runs queries that wait for no lock on the dedicated connection, if it is open. */
@@ -238,6 +265,7 @@ public final class MembershipLock implements AutoCloseable {
         // Joining can take long, or fail. The earlier database must not serve meanwhile.
         factory.restrictPool(null);
       }
+      stalledSessions.endExpired(candidate);
       statement.execute("SET lock_timeout = 3000");
       OwnerRole.requireAccess(candidate, address);
       lockedRelation = lockRelation(candidate);
@@ -294,6 +322,10 @@ public final class MembershipLock implements AutoCloseable {
   }
 
   private void disconnect() {
+    if (renewal != null) {
+      renewal.stop(Duration.ZERO);
+      renewal = null;
+    }
     if (connection != null) {
       try {
         connection.close();

@@ -96,6 +96,23 @@ public final class Session implements SqlSession {
     }
   }
 
+  /**
+   * Fails if the session has ended, and its locks with it. Call it where those locks protect work
+   * on another connection, which may have outlived this one's {@link SessionLease}.
+   */
+  public void requireLocksHeld() throws SQLException {
+    execute("SELECT 1");
+  }
+
+  /**
+   * Applies the lease between transactions too, as a session-level lock needs. Do not reuse the
+   * connection.
+   */
+  public void leaseBetweenTransactions() throws SQLException {
+    execute(
+        "SELECT set_config('idle_session_timeout', current_setting('idle_in_transaction_session_timeout'), false)");
+  }
+
   /** Runs {@code COPY FROM STDIN}, streaming the rows to the database. */
   public void copy(String sql, CopySource rows) throws SQLException {
     CopyIn copy = connection.unwrap(PGConnection.class).getCopyAPI().copyIn(sql);

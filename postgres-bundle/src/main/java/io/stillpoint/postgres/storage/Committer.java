@@ -34,7 +34,8 @@ import java.util.stream.Collectors;
  * Likewise, only a third of the pool may wait for the table-wide locks of large batches.
  *
  * <p>A group cannot skip a row that another program has locked, and times out instead. Later writes
- * of that row therefore form groups of their own, until one gets through. Thread-safe.
+ * of that row therefore form groups of their own, until one gets through. So do batches whose
+ * stripe stays busy, which would cost each group that they join a round trip. Thread-safe.
  */
 final class Committer {
   /**
@@ -55,6 +56,12 @@ final class Committer {
 
   private static final int SKIPS_BEFORE_WAITING = 2;
   private static final long MAX_RETRY_DELAY_MILLIS = 20;
+
+  /** A stripe that is still busy after so many attempts, or 0.4 s, probably has a silent holder. */
+  private static final int SKIPS_UNTIL_BLOCKED = 30;
+
+  /** Each attempt at a locked row occupies a connection for the whole lock timeout. */
+  private static final long LOCKED_ROW_DELAY_MILLIS = 3L * GroupWriter.LOCK_TIMEOUT_MILLIS;
 
   private static final int MAX_LOCKED_ROWS = 10_000;
 
@@ -103,7 +110,7 @@ final class Committer {
   private void enqueue(PendingBatch pending) {
     if (pending.waitingMode() == LockStripes.Mode.WHOLE_TABLE) {
       largeBatches.submit(pending);
-    } else if (!lockedRows.isEmpty() && pending.rows().anyMatch(lockedRows::contains)) {
+    } else if (pending.skips() > SKIPS_UNTIL_BLOCKED || hasLockedRow(pending)) {
       blockedBatches.submit(pending);
     } else if (GroupStatement.accepts(pending)
         && groups.isIdleBeside(pending.groupKey(), mixedGroups.isBusy() ? 0 : UNMIXED_TABLES)) {
@@ -111,6 +118,10 @@ final class Committer {
     } else {
       groups.submit(pending);
     }
+  }
+
+  private boolean hasLockedRow(PendingBatch pending) {
+    return !lockedRows.isEmpty() && pending.rows().anyMatch(lockedRows::contains);
   }
 
   private void writeMixed(List<PendingBatch> waiting) {
@@ -236,7 +247,10 @@ final class Committer {
                     }
                   });
     } else {
-      long delay = Math.min(pending.skips(), MAX_RETRY_DELAY_MILLIS);
+      long delay =
+          hasLockedRow(pending) && pending.skips() > SKIPS_BEFORE_WAITING
+              ? LOCKED_ROW_DELAY_MILLIS
+              : Math.min(pending.skips(), MAX_RETRY_DELAY_MILLIS);
       CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS, Runnable::run)
           .execute(() -> enqueue(pending));
     }

@@ -7,7 +7,6 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.postgres.catalog.Fence;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.postgres.database.Sql;
-import io.stillpoint.support.concurrent.RequestBatcher;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -89,7 +88,7 @@ final class GroupTransaction {
         }
       }
     }
-    return stripes.lockAndRead(session, mode, query, RequestBatcher.earliestDeadline(group));
+    return stripes.lockAndRead(session, mode, query);
   }
 
   /** Returns the outcome of all batches if a table has changed, and otherwise null. */

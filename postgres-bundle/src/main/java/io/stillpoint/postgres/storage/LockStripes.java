@@ -1,6 +1,5 @@
 package io.stillpoint.postgres.storage;
 
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.postgres.catalog.Relation;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -54,15 +52,11 @@ final class LockStripes {
   private static final String ACQUIRE =
       "SELECT s.id FROM (SELECT unnest(?::bigint[]) AS id, unnest(?::boolean[]) AS exclusive,"
           + " unnest(?::boolean[]) AS waits) s"
-          + " WHERE (SELECT set_config('idle_in_transaction_session_timeout', ?, true)) IS NOT NULL"
-          + " AND CASE"
+          + " WHERE CASE"
           + " WHEN s.waits AND s.exclusive THEN pg_advisory_xact_lock(s.id) IS NULL"
           + " WHEN s.waits THEN pg_advisory_xact_lock_shared(s.id) IS NULL"
           + " WHEN s.exclusive THEN NOT pg_try_advisory_xact_lock(s.id)"
           + " ELSE NOT pg_try_advisory_xact_lock_shared(s.id) END;";
-
-  /** How long after its deadline an idle transaction keeps its locks. */
-  private static final long IDLE_GRACE_MILLIS = 1_000;
 
   /** The number of stripes per table. Stripe 0 is the table-wide lock, which every writer takes. */
   private static final int COUNT = 1 << 12;
@@ -105,13 +99,11 @@ final class LockStripes {
    * runs a query, all in one round trip. The query takes its snapshot after the locks, so its
    * result stays valid until the transaction ends.
    *
-   * @param deadline if this server pauses, PostgreSQL ends the transaction soon after this time
    * @return the IDs of the locks that were not granted
    */
-  Set<Long> lockAndRead(Session session, Mode mode, EntryQuery query, Deadline deadline)
-      throws SQLException {
+  Set<Long> lockAndRead(Session session, Mode mode, EntryQuery query) throws SQLException {
     Sql sql = new Sql().append(lockRelations(query.tables()));
-    appendAdvisoryLocks(sql, mode, query.tables(), deadline);
+    appendAdvisoryLocks(sql, mode, query.tables());
     try (PreparedStatement statements = session.preparePipeline(query.appendTo(sql))) {
       statements.execute();
       Set<Long> busy = new HashSet<>();
@@ -136,8 +128,7 @@ final class LockStripes {
         .collect(Collectors.joining(", ", "LOCK TABLE ", " IN ROW EXCLUSIVE MODE;"));
   }
 
-  private void appendAdvisoryLocks(
-      Sql sql, Mode mode, List<TableRevision> tables, Deadline deadline) {
+  private void appendAdvisoryLocks(Sql sql, Mode mode, List<TableRevision> tables) {
     if (mode == Mode.WHOLE_TABLE) {
       locks.clear();
     }
@@ -152,12 +143,6 @@ final class LockStripes {
       waits[i] = !mode.skipsStripes() || (i == 0 && mode == Mode.WAIT_FOR_TABLE);
       i++;
     }
-    long idleMillis =
-        TimeUnit.NANOSECONDS.toMillis(Math.max(0, deadline.remainingNanos())) + IDLE_GRACE_MILLIS;
-    sql.append(ACQUIRE)
-        .bind(ids)
-        .bind(exclusive)
-        .bind(waits)
-        .bind(Long.toString(Math.min(Integer.MAX_VALUE, idleMillis)));
+    sql.append(ACQUIRE).bind(ids).bind(exclusive).bind(waits);
   }
 }

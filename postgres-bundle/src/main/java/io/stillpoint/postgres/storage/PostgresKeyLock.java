@@ -1,5 +1,6 @@
 package io.stillpoint.postgres.storage;
 
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
@@ -12,7 +13,9 @@ import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.PinnedConnection;
 import io.stillpoint.postgres.database.Session;
+import io.stillpoint.postgres.database.SqlErrors;
 import io.stillpoint.postgres.database.UndefinedRelationException;
+import io.stillpoint.support.concurrent.Retry;
 import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,10 +42,18 @@ final class PostgresKeyLock implements KeyLock {
 
   static PostgresKeyLock lock(
       Database database, List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
+    return Retry.on(
+            TransientException.class,
+            e -> e.getCause() instanceof SQLException cause && SqlErrors.isLockTimeout(cause))
+        .call(deadline, () -> lockOnce(database, tables, keys, deadline));
+  }
+
+  private static PostgresKeyLock lockOnce(
+      Database database, List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
     PinnedConnection connection = database.pin(deadline);
     PostgresKeyLock locked = null;
     try {
-      List<Entry> entries = lockAndRead(connection.session(), tables, keys, deadline);
+      List<Entry> entries = lockAndRead(connection.session(), tables, keys);
       locked = new PostgresKeyLock(database, deadline, connection, entries);
       return locked;
     } catch (SQLException e) {
@@ -61,8 +72,7 @@ final class PostgresKeyLock implements KeyLock {
   }
 
   private static List<Entry> lockAndRead(
-      Session session, List<TableRevision> tables, List<ReadKey> keys, Deadline deadline)
-      throws SQLException {
+      Session session, List<TableRevision> tables, List<ReadKey> keys) throws SQLException {
     session.begin();
     LockStripes stripes = new LockStripes();
     for (ReadKey key : keys) {
@@ -70,7 +80,7 @@ final class PostgresKeyLock implements KeyLock {
       stripes.add(LockStripes.keyLock(key.table(), relation, relation.key(key.key())), true);
     }
     EntryQuery query = EntryQuery.of(tables, keys);
-    stripes.lockAndRead(session, LockStripes.Mode.waitingFor(keys.size()), query, deadline);
+    stripes.lockAndRead(session, LockStripes.Mode.waitingFor(keys.size()), query);
     return query.requireFences().entries();
   }
 

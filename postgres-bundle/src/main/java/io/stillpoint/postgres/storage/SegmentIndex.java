@@ -38,6 +38,7 @@ record SegmentIndex(Relation relation) {
   }
 
   private void build(Session session) throws SQLException {
+    session.leaseBetweenTransactions();
     String lock = "SELECT pg_try_advisory_lock(" + LOCK_CLASS + ", to_regclass(?)::oid::integer)";
     if (session.isTrue(lock, relation.name()) && !isComplete(session)) {
       // A limit that suits the role's requests would fail every build of a large table.

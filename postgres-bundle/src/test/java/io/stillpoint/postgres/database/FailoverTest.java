@@ -262,7 +262,15 @@ class FailoverTest {
     List<Host> hosts = IntStream.of(ports).mapToObj(port -> new Host("localhost", port)).toList();
     Address address =
         new Address(
-            hosts, "postgres", "plain", SecretReference.NONE, "stillpoint", "disable", "", "");
+            hosts,
+            "postgres",
+            "plain",
+            SecretReference.NONE,
+            "stillpoint",
+            "disable",
+            "",
+            "",
+            SessionLease.DEFAULT);
     lastMark = new PrimaryMark(new Note.InFile(folder.resolve(server)), true);
     return Database.open("test", address, 4, null, lastMark);
   }

@@ -6,15 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.postgres.catalog.Relation;
-import io.stillpoint.postgres.database.TestSessions;
 import java.sql.Connection;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -126,25 +123,6 @@ class LocksTest {
           CommitOutcome.Mismatch.class,
           second.get(20, TimeUnit.SECONDS),
           "[DDB-4/isolation] a batch sees an entry that was written during its lock wait");
-    }
-  }
-
-  /** The session has no watchdog, like that of a server that is paused between two round trips. */
-  @Test
-  void pausedServerLosesItsLocks() throws Exception {
-    Relation items = Relation.of(fixture.table.id(), Spaces.ITEMS);
-    LockStripes stripes = new LockStripes();
-    stripes.add(LockStripes.keyLock(fixture.table.id(), items, items.key(checked)), true);
-    try (Connection paused = fixture.begin()) {
-      stripes.lockAndRead(
-          TestSessions.unwatched(paused),
-          LockStripes.Mode.WAIT,
-          new EntryQuery(List.of(fixture.table.at()), false),
-          Deadline.after(Duration.ZERO));
-      assertInstanceOf(
-          CommitOutcome.Applied.class,
-          fixture.commit(fixture.put(checked)),
-          "[DDB-11/paused] PostgreSQL releases the locks after the deadline");
     }
   }
 

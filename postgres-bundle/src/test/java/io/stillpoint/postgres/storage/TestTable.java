@@ -35,7 +35,11 @@ import java.util.concurrent.Future;
 /** Provides one table on a new instance, and external sessions that compete for its locks. */
 final class TestTable implements AutoCloseable {
   private final String database = TestServer.createDatabase();
-  private final RunningInstance running = RunningInstance.serving(TestAddresses.of(database));
+
+  /** The long lease keeps the lock waits that tests arrange from being interrupted. */
+  private final RunningInstance running =
+      RunningInstance.serving(TestAddresses.of(database).withSessionLease(Duration.ofHours(1)));
+
   final StoredTable table;
 
   TestTable() {

@@ -140,7 +140,7 @@ final class ElusiveMutants {
                 "COORD-7/other-servers")
             .edit(
                 "coordination/PostgresCoordination.java",
-                "databases.get().catalog().read(MembershipLock::hasOtherServers, deadline)",
+                "catalog.read(catalog.membership()::hasOtherServers, deadline)",
                 "CoordinationStore.super.hasOtherServers(deadline)"),
         Mutant.ofPostgres(
                 "a second instance raises the epoch",

@@ -36,6 +36,7 @@ public enum MutantModule {
     return ROOT.resolve(
         switch (parts[0]) {
           case "api" -> "api-bundle" + MAIN + file;
+          case "postgres" -> "postgres-bundle" + MAIN + file;
           case "support" -> "runtime/backend-support" + MAIN + file;
           case "metadata" -> "runtime/server-support" + MAIN + "server/" + file;
           case "backup", "migration", "triggers" -> "runtime/" + parts[0] + MAIN + file;

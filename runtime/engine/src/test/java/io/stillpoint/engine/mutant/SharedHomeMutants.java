@@ -4,8 +4,8 @@ import io.stillpoint.tck.mutant.Mutant;
 import java.util.List;
 
 /**
- * Mutants that mishandle another server's table intents or a move of the metadata store, or delete
- * a table without revalidating.
+ * Mutants that mishandle another server's silence, its table intents or a move of the metadata
+ * store, or delete a table without revalidating.
  */
 final class SharedHomeMutants {
   private static final String SHARED = "io.stillpoint.engine.table.lifecycle.SharedHomeTest#";
@@ -17,6 +17,18 @@ final class SharedHomeMutants {
 
   static List<Mutant> all() {
     return List.of(
+        Mutant.ofEngine(
+                "gives PostgreSQL's sessions no lease",
+                "io.stillpoint.engine.silence.SilentServerTest#survivorOverwritesUncommittedPut",
+                "HA-1/progress")
+            .edit(
+                "postgres/database/SessionLease.java",
+                "\"SET idle_in_transaction_session_timeout = \" + duration.toMillis(),",
+                "")
+            .edit(
+                "postgres/database/StalledSessions.java",
+                "endIfStillExpired(connection, session.pid());",
+                ""),
         Mutant.ofEngine(
                 "lets a slow server recreate a deleted table",
                 SHARED + "slowServerDoesNotRecreateDeletedTable",

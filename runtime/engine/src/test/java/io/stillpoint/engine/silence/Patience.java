@@ -3,13 +3,18 @@ package io.stillpoint.engine.silence;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.tck.mutant.MutantLoader;
 import java.time.Duration;
 import java.util.function.Supplier;
 
 /** Repeats a step that fails while a lock is held, or while the machine is busy. */
 final class Patience {
+  /** Shorter for a mutant, which is expected to use it up. */
+  private static final long DEFAULT_SECONDS =
+      Patience.class.getClassLoader() instanceof MutantLoader ? 30 : 120;
+
   private static final Duration LIMIT =
-      Duration.ofSeconds(Long.getLong("stillpoint.silence.seconds", 120));
+      Duration.ofSeconds(Long.getLong("stillpoint.silence.seconds", DEFAULT_SECONDS));
 
   private Patience() {}
 

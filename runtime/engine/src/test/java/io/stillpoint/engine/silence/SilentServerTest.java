@@ -2,6 +2,7 @@ package io.stillpoint.engine.silence;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.fixtures.network.TcpProxy.Loss;
 import io.stillpoint.fixtures.postgres.ReplicatedPair;
 import io.stillpoint.fixtures.postgres.RestartableServer;
 import io.stillpoint.fixtures.postgres.TestServer;
@@ -67,6 +68,20 @@ class SilentServerTest {
       }
       cuts.addAll(choose(runner));
       assertSurvives(runner, cuts);
+    }
+  }
+
+  /** A mutant's target. Other runs have these cuts in the test above. */
+  @Test
+  @Tag("slow")
+  void survivorOverwritesUncommittedPut() throws Exception {
+    try (ReplicatedPair pair = ReplicatedPair.startSynchronous();
+        CutRunner runner = new CutRunner(() -> TestDatabase.onPostgres(pair.primary()), lanes())) {
+      assertSurvives(
+          runner,
+          discover(runner, WriteExamples.PLAIN_PUT).stream()
+              .filter(cut -> cut.loss() == Loss.REPLY)
+              .toList());
     }
   }
 
