@@ -30,8 +30,12 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.felix.hc.api.HealthCheck;
+import org.apache.felix.hc.api.Result;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -45,13 +49,22 @@ import org.slf4j.LoggerFactory;
  * idempotency tokens, quotas and usage rates. Activation does not wait for backends: a request for
  * an unavailable instance gets 503.
  */
-@Component(service = {RequestHandler.class, RequestStatistics.class, MetricSource.class})
-public final class EngineService implements RequestHandler, RequestStatistics, MetricSource {
+@Component(
+    service = {
+      RequestHandler.class,
+      RequestStatistics.class,
+      MetricSource.class,
+      HealthCheck.class
+    },
+    property = "hc.name=table requests")
+public final class EngineService
+    implements RequestHandler, RequestStatistics, MetricSource, HealthCheck {
   private static final Logger LOG = LoggerFactory.getLogger(EngineService.class);
 
   /** The time allowed for a call. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+  private static final Duration PRUNE_INTERVAL = Duration.ofSeconds(1);
   private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
 
   private final Authenticator authenticator;
@@ -60,6 +73,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
   private final TableListeners tableListeners;
   private final RequestRecorder recorder;
   private final UsageTracker usage;
+  private final FailingTables failingTables;
   private final RegistryCache registrations;
   private final Scheduler scheduler;
   private volatile BooleanSupplier readyAmongPeers = () -> true;
@@ -84,9 +98,17 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
     tableListeners = tableOperations.listeners();
     usage = new UsageTracker(backends.clock(), tables);
     Quotas quotas = new Quotas(backends.clock(), metadata, settings, tables);
+    failingTables =
+        new FailingTables(
+            backends.clock(),
+            (account, table) ->
+                Optional.ofNullable(tables.expectedInstance(account, table))
+                    .filter(backends::isHealthy));
     recorder =
         new RequestRecorder(
-            usage, new RequestAuditor(authenticator, () -> settings.current().auditData()));
+            usage,
+            failingTables,
+            new RequestAuditor(authenticator, () -> settings.current().auditData()));
     this.authenticator = authenticator;
     registrations = tables.registrations();
     engine =
@@ -104,11 +126,12 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
             backends.clock(),
             MemoryBudget.forRequests(),
             MemoryBudget.forResponses());
-    // A thread for each task, since three of them can wait for a database.
+    // Three of the tasks can wait for a database, so each of those needs a thread.
     scheduler = new Scheduler(backends.clock(), "request-upkeep", 4);
     scheduler.repeat(quotas::rebalance, Quotas.INTERVAL, Quotas.INTERVAL);
     scheduler.repeat(quotas::reloadThrottled, Quotas.INTERVAL, Quotas.INTERVAL);
     scheduler.repeat(usage::rotate, UsageTracker.INTERVAL, UsageTracker.INTERVAL);
+    scheduler.repeat(failingTables::prune, PRUNE_INTERVAL, PRUNE_INTERVAL);
     scheduler.repeat(this::sweep, SWEEP_INTERVAL, SWEEP_INTERVAL);
   }
 
@@ -155,7 +178,13 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
 
   @Override
   public List<Metric> metrics() {
-    return usage.metrics();
+    return Stream.concat(usage.metrics().stream(), failingTables.metrics().stream()).toList();
+  }
+
+  /** Warns of the tables whose requests keep failing. */
+  @Override
+  public Result execute() {
+    return failingTables.check();
   }
 
   private void sweep() {

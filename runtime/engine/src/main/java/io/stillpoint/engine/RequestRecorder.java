@@ -30,10 +30,12 @@ final class RequestRecorder implements RequestListener {
 
   private final RequestAuditor auditor;
   private final UsageTracker usage;
+  private final FailingTables failingTables;
   private final Map<String, Map<String, Series>> byInstanceAndOperation = new ConcurrentHashMap<>();
 
-  RequestRecorder(UsageTracker usage, RequestAuditor auditor) {
+  RequestRecorder(UsageTracker usage, FailingTables failingTables, RequestAuditor auditor) {
     this.usage = usage;
+    this.failingTables = failingTables;
     this.auditor = auditor;
   }
 
@@ -53,6 +55,9 @@ final class RequestRecorder implements RequestListener {
     int position = Arrays.binarySearch(BOUNDS_NANOS, nanos);
     int bucket = position < 0 ? -position - 1 : position;
     seriesOf(instance, operation).add(error, bucket, nanos);
+    if (call != null) {
+      failingTables.record(request.caller().account(), call.tables(), operation, failure);
+    }
     // Authentication removes the envelope.
     if (request.envelope() == null) {
       usage.addRequest(

@@ -204,6 +204,12 @@ public final class BackendDirectory {
     return current != null && current.properties().updateMode() == UpdateMode.OVERLAPPING;
   }
 
+  /** Returns whether an instance serves, and its backend reports no problem. */
+  public boolean isHealthy(String instance) {
+    Registration<StorageEngine> current = services.storage(instance);
+    return current != null && current.problem() == null && current.properties().reason().isEmpty();
+  }
+
   /** Returns the state of every storage service, serving or not, ordered by instance name. */
   public List<InstanceState> instances() {
     List<InstanceState> states = new ArrayList<>();

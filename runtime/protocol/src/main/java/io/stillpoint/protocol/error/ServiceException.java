@@ -1,6 +1,7 @@
 package io.stillpoint.protocol.error;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A DynamoDB API error. Any layer of the engine may throw it, and the dispatcher converts it to a
@@ -24,9 +25,19 @@ public class ServiceException extends RuntimeException implements ClientMessages
 
   /** Creates an error with one message for the log and the shell, and another for clients. */
   public ServiceException(ErrorType type, String message, String clientMessage) {
-    super(Objects.requireNonNull(message, "message"), null, false, false);
+    this(type, message, clientMessage, null);
+  }
+
+  private ServiceException(
+      ErrorType type, String message, String clientMessage, @Nullable Throwable cause) {
+    super(Objects.requireNonNull(message, "message"), cause, false, false);
     this.type = Objects.requireNonNull(type, "type");
     this.clientMessage = Objects.requireNonNull(clientMessage, "clientMessage");
+  }
+
+  /** Creates an internal server error. Clients read its message, and only operators its cause. */
+  public static ServiceException internal(Throwable cause, String message) {
+    return new ServiceException(ErrorType.INTERNAL_SERVER_ERROR, message, message, cause);
   }
 
   /** Converts a failure to an error, keeping its messages for operators and clients apart. */

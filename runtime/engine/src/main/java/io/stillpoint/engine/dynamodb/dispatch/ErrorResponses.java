@@ -70,8 +70,8 @@ final class ErrorResponses {
           request.id(),
           request.operation(),
           failure);
-      return error(
-          ErrorType.INTERNAL_SERVER_ERROR,
+      return ServiceException.internal(
+          failure,
           "The request may or may not have been applied. Read the item before you send it"
               + " again.");
     }
@@ -86,8 +86,8 @@ final class ErrorResponses {
     }
     if (failure instanceof InternalException || failure instanceof SnapshotExpiredException) {
       LOG.error("Request {} ({}) failed", request.id(), request.operation(), failure);
-      return error(
-          ErrorType.INTERNAL_SERVER_ERROR,
+      return ServiceException.internal(
+          failure,
           "The table's backend failed. See the server log for request " + request.id() + ".");
     }
     throw new AssertionError("Unhandled subclass of StorageException", failure);
