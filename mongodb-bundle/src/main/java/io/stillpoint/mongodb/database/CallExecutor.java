@@ -1,5 +1,6 @@
 package io.stillpoint.mongodb.database;
 
+import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.support.concurrent.Threads;
@@ -13,6 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,7 @@ public final class CallExecutor implements Executor, AutoCloseable {
 
   private final String instance;
   private final Set<Call<?>> inFlight = ConcurrentHashMap.newKeySet();
+  private final LongAdder failures = new LongAdder();
   private final ExecutorService workers;
   private final ScheduledExecutorService timer;
   private volatile @Nullable TransientException aborted;
@@ -52,7 +55,14 @@ public final class CallExecutor implements Executor, AutoCloseable {
   public <T> Call<T> register(Deadline deadline) {
     Call<T> call = new Call<>(instance, deadline);
     inFlight.add(call);
-    call.stage().whenComplete((value, error) -> inFlight.remove(call));
+    call.stage()
+        .whenComplete(
+            (value, error) -> {
+              inFlight.remove(call);
+              if (error instanceof TransientException || error instanceof OutcomeUnknownException) {
+                failures.increment();
+              }
+            });
     if (aborted != null) {
       call.fail(aborted);
     } else if (deadline.hasPassed()) {
@@ -100,6 +110,11 @@ public final class CallExecutor implements Executor, AutoCloseable {
 
   private void expireOverdue() {
     inFlight.stream().filter(call -> call.deadline().hasPassed()).forEach(Call::expire);
+  }
+
+  /** Returns the number of calls that the database has not completed. */
+  long failures() {
+    return failures.sum();
   }
 
   boolean isAborted() {

@@ -352,6 +352,34 @@ public final class Database implements AutoCloseable {
     }
   }
 
+  /** Passes the running operations and idle transactions through the stages of an aggregation. */
+  List<BsonDocument> currentOperations(
+      boolean allUsers, List<BsonDocument> stages, Deadline deadline) {
+    List<BsonDocument> pipeline = new ArrayList<>(stages);
+    pipeline.add(0, document("$currentOp", document("idleSessions", true, "allUsers", allUsers)));
+    BsonDocument command =
+        document(
+            "aggregate",
+            1,
+            "pipeline",
+            pipeline,
+            "cursor",
+            document("batchSize", Integer.MAX_VALUE),
+            "readConcern",
+            document("level", "local"));
+    return QueryResult.of(runAdmin(null, command, deadline)).documents();
+  }
+
+  /**
+   * Returns the primary's address. Empty during an election, and behind routers. Does not block.
+   */
+  public Optional<String> primary() {
+    return members().stream()
+        .filter(member -> member.isReplicaSetMember() && member.isPrimary())
+        .map(member -> member.getAddress().toString())
+        .findFirst();
+  }
+
   /** Returns what the driver currently knows about each host. Does not block. */
   List<ServerDescription> members() {
     return client.getClusterDescription().getServerDescriptions();

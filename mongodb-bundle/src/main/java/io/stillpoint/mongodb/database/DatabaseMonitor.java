@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
@@ -51,11 +52,13 @@ public final class DatabaseMonitor {
   private final Address address;
   private final TransactionReaper reaper;
   private final OtherUsersCheck otherUsers;
+  private final OpenTransactionsCheck openTransactions;
 
   public DatabaseMonitor(Database database, Address address) {
     this.database = database;
     this.address = address;
     reaper = new TransactionReaper(database);
+    openTransactions = new OpenTransactionsCheck(database);
     otherUsers = new OtherUsersCheck(database, address);
   }
 
@@ -161,7 +164,8 @@ public final class DatabaseMonitor {
 
   /** Returns what the last polls have found to warn of. Thread-safe, and does not block. */
   public List<String> warnings() {
-    return otherUsers.warning().stream().toList();
+    return Stream.concat(openTransactions.warnings().stream(), otherUsers.warning().stream())
+        .toList();
   }
 
   /**
@@ -190,6 +194,7 @@ public final class DatabaseMonitor {
                       return null;
                     }));
     otherUsers.poll();
+    openTransactions.poll();
   }
 
   /**

@@ -68,26 +68,14 @@ final class TransactionReaper {
   }
 
   private List<BsonDocument> idleTransactions(Deadline deadline) {
-    // A router's connections to the shards belong to another user.
-    BsonDocument options = document("idleSessions", true, "allUsers", database.isSharded());
     BsonDocument ours =
         document("appName", database.applicationName(), "transaction", document("$exists", true));
-    List<BsonDocument> pipeline =
+    List<BsonDocument> stages =
         List.of(
-            document("$currentOp", options),
             document("$match", ours),
             PER_TRANSACTION,
             document("$match", document("active", false)));
-    BsonDocument command =
-        document(
-            "aggregate",
-            1,
-            "pipeline",
-            pipeline,
-            "cursor",
-            document("batchSize", Integer.MAX_VALUE),
-            "readConcern",
-            document("level", "local"));
-    return QueryResult.of(database.runAdmin(null, command, deadline)).documents();
+    // A router's connections to the shards belong to another user.
+    return database.currentOperations(database.isSharded(), stages, deadline);
   }
 }

@@ -319,6 +319,11 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
   }
 
   @Override
+  public Optional<String> primary() {
+    return database.primary();
+  }
+
+  @Override
   public List<String> warnings() {
     return warnings.get();
   }
