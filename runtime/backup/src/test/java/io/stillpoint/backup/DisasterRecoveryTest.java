@@ -149,6 +149,7 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     key(next, "operator");
     next.saver.run();
     assertContains("another key", next.saver.problem().orElse(""));
+    assertFalse(next.saver.isStoreUsable());
     Files.writeString(secret, "k".repeat(32));
 
     assertEquals("Music", next.recovery.archives().get(0).table());

@@ -17,6 +17,7 @@ import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.signed.RecordEvidence;
 import io.stillpoint.engine.feature.FeatureHost;
+import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
@@ -49,6 +50,11 @@ public final class StateSaver {
   /** How often an unchanged state is saved, so that its time shows when the deployment was lost. */
   private static final Duration HEARTBEAT = Duration.ofMinutes(1);
 
+  /**
+   * A pass that takes longer waits for the store, since calls to databases have shorter deadlines.
+   */
+  private static final Duration MAX_PASS = Duration.ofMinutes(1);
+
   private static final Logger LOG = LoggerFactory.getLogger(StateSaver.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
@@ -61,6 +67,10 @@ public final class StateSaver {
   private final SavedEvidence savedEvidence;
   private final Scheduler scheduler;
   private volatile @Nullable String problem;
+  private volatile boolean storeFailed;
+
+  /** Null between passes. */
+  private volatile @Nullable Countdown passDue;
 
   @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
   volatile @Nullable Deployment declarationSource;
@@ -92,8 +102,17 @@ public final class StateSaver {
     return Optional.ofNullable(problem);
   }
 
+  /**
+   * Returns false if the store hangs, or has failed since the last complete pass. Does not block.
+   */
+  public boolean isStoreUsable() {
+    Countdown due = passDue;
+    return !storeFailed && (due == null || !due.hasPassed());
+  }
+
   /** Runs one pass on the calling thread. */
   public synchronized void run() {
+    passDue = host.clock().after(MAX_PASS);
     try {
       BackupStore store = service.stores().store();
       if (isInUse(store)) {
@@ -102,12 +121,18 @@ public final class StateSaver {
         rememberLostKeys(store);
       }
       problem = null;
+      storeFailed = false;
     } catch (BackupException | StorageException | ServiceException e) {
       String found = "Cannot save the table settings and access keys: " + e.getMessage();
       if (problem == null && !scheduler.isClosed()) {
         LOG.warn("{}", found);
       }
       problem = found;
+      if (e instanceof BackupException) {
+        storeFailed = true;
+      }
+    } finally {
+      passDue = null;
     }
   }
 

@@ -65,7 +65,7 @@ public final class MetadataStoreCheck implements HealthCheck, MetricSource {
         new Metric(
             "metadata_store_up",
             "1 if the metadata store responds",
-            Map.of(),
+            Map.of("backend_instance", metadata.home()),
             cache.outage().isEmpty() ? 1 : 0));
   }
 }

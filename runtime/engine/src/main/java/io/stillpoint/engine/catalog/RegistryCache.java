@@ -154,6 +154,11 @@ public final class RegistryCache {
         .anyMatch(row -> instances.contains(row.instance()));
   }
 
+  /** Returns the tables of the last listing. Does not block. */
+  List<TableRegistration> lastListing() {
+    return List.copyOf(listing.listed().values());
+  }
+
   /** Returns whether the last listing has a table on an instance. Does not block. */
   public boolean listsTableOn(String instance) {
     return listing.listed().values().stream().anyMatch(row -> row.instance().equals(instance));

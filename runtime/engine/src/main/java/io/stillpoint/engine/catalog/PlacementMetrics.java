@@ -1,0 +1,93 @@
+package io.stillpoint.engine.catalog;
+
+import io.stillpoint.engine.admin.Metric;
+import io.stillpoint.engine.admin.MetricSource;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.deployment.Metadata;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Reports which instance holds each table, and which instances share a database server. Alert rules
+ * need both to tell the effects of an outage from independent problems, so this class never calls a
+ * database.
+ */
+@Component(service = MetricSource.class)
+public final class PlacementMetrics implements MetricSource {
+  private static final Pattern HOSTS_AND_PORTS = Pattern.compile("[^\\s/]+:\\d+");
+
+  private final BackendDirectory backends;
+  private final Metadata metadata;
+  private final RegistryCache registrations;
+
+  @Activate
+  public PlacementMetrics(
+      @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
+      @Reference TableDirectory tables) {
+    this.backends = backends;
+    this.metadata = metadata;
+    registrations = tables.registrations();
+  }
+
+  @Override
+  public List<Metric> metrics() {
+    return Stream.concat(
+            registrations.lastListing().stream().map(PlacementMetrics::placement),
+            colocations().stream())
+        .toList();
+  }
+
+  private static Metric placement(TableRegistration table) {
+    return new Metric(
+        "placement",
+        "1 for the instance that holds a table",
+        Map.of(
+            "account",
+            table.account(),
+            "table",
+            table.name(),
+            "backend_instance",
+            table.instance()),
+        1);
+  }
+
+  /**
+   * Points each instance to the first one at its address. The home comes first, then the others by
+   * name.
+   */
+  private List<Metric> colocations() {
+    String home = metadata.home();
+    Comparator<InstanceState> homeFirst =
+        Comparator.comparing(instance -> !instance.name().equals(home));
+    Map<String, String> firstByAddress = new HashMap<>();
+    List<Metric> metrics = new ArrayList<>();
+    for (InstanceState instance :
+        backends.instances().stream()
+            .sorted(homeFirst.thenComparing(InstanceState::name))
+            .toList()) {
+      Matcher address = HOSTS_AND_PORTS.matcher(instance.properties().location());
+      String first =
+          address.find() ? firstByAddress.putIfAbsent(address.group(), instance.name()) : null;
+      if (first != null && !first.equals(instance.name())) {
+        metrics.add(
+            new Metric(
+                "backend_colocated",
+                "1 if an instance has the same database server as another",
+                Map.of("backend_instance", instance.name(), "with", first),
+                1));
+      }
+    }
+    return metrics;
+  }
+}
