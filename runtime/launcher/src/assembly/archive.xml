@@ -34,7 +34,7 @@
         <include>examples/disaster-recovery/helpers.sh</include>
         <include>examples/kcl/Replicator.java</include>
         <include>examples/kcl/pom.xml</include>
-        <include>examples/kubernetes/*.yaml</include>
+        <include>examples/kubernetes/**</include>
         <include>examples/lambda/*.js</include>
         <include>examples/lambda/package.json</include>
         <include>examples/opentofu/main.tf</include>

@@ -1,14 +1,12 @@
 package io.stillpoint.system.interop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.SharedServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,7 +25,6 @@ class OpenTofuIT {
   private static final Path ENVIRONMENT =
       Path.of(System.getProperty("stillpoint.opentofu", "target/opentofu")).toAbsolutePath();
   private static final Path TOFU = ENVIRONMENT.resolve("bin/tofu");
-  private static final long TIMEOUT_MINUTES = 5;
 
   @TempDir Path folder;
 
@@ -83,18 +80,7 @@ class OpenTofuIT {
    * Installs the programs and points OpenTofu at the provider, which replaces {@code tofu init}.
    */
   private void install() throws Exception {
-    if (!Files.isExecutable(TOFU)) {
-      run(
-          "micromamba",
-          "create",
-          "-y",
-          "-p",
-          ENVIRONMENT.toString(),
-          "-c",
-          "conda-forge",
-          "opentofu=1.11.5",
-          "terraform-provider-aws=6.46.0");
-    }
+    Programs.install(ENVIRONMENT, "tofu", "opentofu=1.11.5", "terraform-provider-aws=6.46.0");
     try (Stream<Path> files = Files.walk(ENVIRONMENT.resolve("plugins"))) {
       Path provider =
           files
@@ -113,22 +99,9 @@ class OpenTofuIT {
   }
 
   private void run(String... command) throws Exception {
-    Path log = folder.resolve("output.log");
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile());
+    ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
     builder.environment().put("TF_CLI_CONFIG_FILE", folder.resolve("tofurc").toString());
     builder.environment().put("TF_CLI_ARGS", "-no-color -input=false");
-    Process process = builder.start();
-    try {
-      boolean succeeded =
-          process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES) && process.exitValue() == 0;
-      assertTrue(succeeded, String.join(" ", command) + "\n" + Files.readString(log));
-    } finally {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
-    }
+    Programs.run(builder);
   }
 }

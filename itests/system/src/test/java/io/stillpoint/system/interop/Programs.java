@@ -1,12 +1,16 @@
 package io.stillpoint.system.interop;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Locates the installed programs that the interoperability tests run. */
+/** Locates and runs the programs that the interoperability tests use. */
 final class Programs {
   private Programs() {}
 
@@ -17,6 +21,42 @@ final class Programs {
             () ->
                 new AssertionError(
                     "Cannot find " + name + ". Install the Debian package " + debianPackage + "."));
+  }
+
+  /**
+   * Runs a program and returns its output. Fails with that output unless it succeeds within five
+   * minutes.
+   */
+  static String run(ProcessBuilder builder) throws Exception {
+    Path log = Files.createTempFile("program", ".log");
+    Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      boolean succeeded = process.waitFor(5, TimeUnit.MINUTES) && process.exitValue() == 0;
+      String output = Files.readString(log);
+      assertTrue(succeeded, builder.command().get(0) + " failed:\n" + output);
+      return output;
+    } finally {
+      kill(process);
+      Files.delete(log);
+    }
+  }
+
+  /**
+   * Installs packages from conda-forge into an environment, unless that already has the program.
+   */
+  static void install(Path environment, String program, String... packages) throws Exception {
+    if (!Files.isExecutable(environment.resolve("bin").resolve(program))) {
+      ProcessBuilder builder =
+          new ProcessBuilder("micromamba", "create", "-y", "-p", environment.toString());
+      builder.command().addAll(List.of("--override-channels", "-c", "conda-forge"));
+      builder.command().addAll(List.of(packages));
+      run(builder);
+    }
+  }
+
+  static void kill(Process process) {
+    process.descendants().forEach(ProcessHandle::destroyForcibly);
+    process.destroyForcibly().onExit().join();
   }
 
   static Optional<Path> find(String name) {

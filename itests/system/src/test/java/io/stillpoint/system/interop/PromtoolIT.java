@@ -1,8 +1,6 @@
 package io.stillpoint.system.interop;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.system.AdminClient;
@@ -14,7 +12,6 @@ import io.stillpoint.tck.history.load.SdkTable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -29,10 +26,19 @@ import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
 @Tag("interop")
 @Tag("OPS-7")
 class PromtoolIT {
-  private static final Path RULES =
-      Path.of(System.getProperty("stillpoint.root"), "docs/operating/alerts.yml");
+  private static final Path RULES = AlertReplay.RULES;
   private static final Path DASHBOARD = RULES.resolveSibling("dashboard.json");
   private static final String TABLE = "Orders";
+
+  /**
+   * These need TLS (HealthIT), a broken table (PostgresHealthIT) or a second instance (AlertsIT).
+   */
+  private static final List<String> TESTED_ELSEWHERE =
+      List.of(
+          "stillpoint_tls_certificate_remaining_seconds",
+          "stillpoint_tls_files_usable",
+          "stillpoint_table_failing",
+          "stillpoint_backend_colocated");
 
   @TempDir Path data;
 
@@ -78,6 +84,7 @@ class PromtoolIT {
                   .tableName(TABLE)
                   .streamSpecification(
                       stream -> stream.streamEnabled(true).streamViewType("KEYS_ONLY")));
+      admin.shell("trigger:create", TABLE, "--url", "http://127.0.0.1:1/");
       admin.shell("backup:create", TABLE);
       admin.shell("table:verify", TABLE);
       SdkTable.create(sdk, "Moved", Workloads.TIMEOUT);
@@ -91,12 +98,12 @@ class PromtoolIT {
           "--secret-key=env:PATH");
 
       for (String name :
-          Pattern.compile("stillpoint_\\w+")
+          Pattern.compile("(stillpoint|jvm|process)_\\w+")
               .matcher(Files.readString(RULES) + Files.readString(DASHBOARD))
               .results()
               .map(MatchResult::group)
-              // This server has no TLS. HealthIT covers those metrics.
-              .filter(metric -> !metric.startsWith("stillpoint_tls_"))
+              .filter(metric -> !TESTED_ELSEWHERE.contains(metric))
+              .distinct()
               .toList()) {
         Pattern series = Pattern.compile("\n" + name + "[{ ]");
         Workloads.await(
@@ -112,18 +119,6 @@ class PromtoolIT {
     ProcessBuilder builder =
         new ProcessBuilder(Programs.require("promtool", "prometheus").toString());
     builder.command().addAll(List.of(arguments));
-    Path output = data.resolve("output");
-    Process process =
-        builder
-            .redirectInput(Files.writeString(data.resolve("input"), input).toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertTrue(process.waitFor(1, TimeUnit.MINUTES), "promtool exits");
-      assertEquals(0, process.exitValue(), Files.readString(output));
-    } finally {
-      process.destroyForcibly();
-    }
+    Programs.run(builder.redirectInput(Files.writeString(data.resolve("input"), input).toFile()));
   }
 }
