@@ -153,4 +153,31 @@ class SeparateOpenAndDeleteTest extends OpenAndDeleteTest {
     assertFalse(delete(table).isPresent());
     assertNoOrphans();
   }
+
+  @Test
+  @Tag("HA-1")
+  void rereadsDefinitionAfterLosingItsLock() {
+    StoredTable table = fixture.create("Cities");
+    steps.afterDefinition =
+        () -> {
+          steps.afterDefinition = () -> {};
+          TestServer.execute(
+              fixture.catalog,
+              "SELECT pg_terminate_backend(pid, 20000) FROM pg_stat_activity WHERE datname = current_database() AND backend_xid IS NOT NULL");
+          fixture
+              .storage()
+              .alter(
+                  table.id(),
+                  table.revision(),
+                  table.document(),
+                  table.spaces(),
+                  TableFixture.defaultDeadline());
+        };
+    try (TableSnapshot snapshot = fixture.open("Cities")) {
+      assertEquals(
+          table.revision() + 1,
+          snapshot.table().revision(),
+          "[HA-1/lost-lock] the definition matches the data");
+    }
+  }
 }

@@ -93,7 +93,8 @@ class SnapshotTransactionTest {
                 "SELECT coalesce(c.relname, l.locktype) || ' ' || l.mode FROM pg_locks l"
                     + " LEFT JOIN pg_class c ON c.oid = l.relation"
                     + " JOIN pg_stat_activity a USING (pid)"
-                    + " WHERE a.datname = current_database() AND a.state = 'idle in transaction'");
+                    + " WHERE a.datname = current_database()"
+                    + " AND (a.state = 'idle in transaction' OR a.query = '/* renew the lease */' AND a.backend_xmin IS NOT NULL)");
         ResultSet rows = select.executeQuery()) {
       while (rows.next()) {
         locks.add(rows.getString(1));

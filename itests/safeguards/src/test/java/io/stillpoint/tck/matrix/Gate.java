@@ -32,7 +32,8 @@ final class Gate implements AutoCloseable {
     this.run = run;
     boolean deferred = when.contains("DEFERRED");
     run.inject(
-        "CREATE FUNCTION public.gate() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN "
+        "CREATE FUNCTION public.gate() RETURNS trigger LANGUAGE plpgsql"
+            + " SET lock_timeout = 0 AS $$BEGIN "
             + (deferred ? IGNORE_DEAD_CLIENT : "")
             + " PERFORM pg_advisory_xact_lock_shared(7); RETURN NEW; END$$");
     run.inject(

@@ -167,7 +167,8 @@ final class MigrationRows {
 
   private static void killedRunner(Run run) throws Exception {
     run.inject(
-        "CREATE FUNCTION public.hold() RETURNS event_trigger LANGUAGE plpgsql AS"
+        "CREATE FUNCTION public.hold() RETURNS event_trigger LANGUAGE plpgsql"
+            + " SET lock_timeout = 0 AS"
             + " 'BEGIN IF to_regclass(''stillpoint.added_b'') IS NOT NULL THEN"
             + " PERFORM pg_advisory_xact_lock_shared(7); END IF; END'");
     run.inject(

@@ -12,6 +12,11 @@ final class PostgresSeparateMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.ofPostgres(
+                "snapshot trusts a definition lock that it has lost",
+                "io.stillpoint.postgres.snapshot.SeparateOpenAndDeleteTest#rereadsDefinitionAfterLosingItsLock",
+                "HA-1/lost-lock")
+            .edit("catalog/DefinitionLock.java", "connection.session().requireLocksHeld();", ""),
+        Mutant.ofPostgres(
                 "definition lock omits FOR SHARE",
                 DELETE + "handlesDeleteAfterDefinitionIsRead",
                 "PG-2/barrier")

@@ -155,7 +155,8 @@ class KillJobIT {
             + ACTIVATED
             + ") EXECUTE FUNCTION public.activated()");
     execute(
-        "CREATE FUNCTION public.gate() RETURNS trigger LANGUAGE plpgsql AS"
+        "CREATE FUNCTION public.gate() RETURNS trigger LANGUAGE plpgsql"
+            + " SET lock_timeout = 0 AS"
             + " 'BEGIN PERFORM pg_advisory_xact_lock_shared("
             + GATE
             + "); RETURN NEW; END'");
