@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.stillpoint.fixtures.postgres.ReplicatedPair;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -32,12 +33,14 @@ class AdministrationIT {
   private static final String END_SESSIONS =
       "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'app'";
 
+  private Path folder;
   private ReplicatedPair pair;
   private LoadedServer server;
   private String items;
 
   @BeforeAll
-  void start(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
+  void start(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path temporary) throws Exception {
+    folder = temporary;
     pair = ReplicatedPair.startSynchronous();
     for (String sql : LoadedServer.SETUP) {
       pair.primary().query(sql);
@@ -152,6 +155,27 @@ class AdministrationIT {
       assertFalse(server.steps.scan(server.sdk, LoadedServer.TABLE).isEmpty());
     } finally {
       pair.standby().start();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void serverThatStartsWithoutStandbyNamesItAndJoinsLater() throws Exception {
+    Path etc = Files.createDirectories(folder.resolve("late/etc"));
+    for (var file :
+        LoadedServer.configuration(pair.primary().port(), "tables", folder.resolve("store"))
+            .entrySet()) {
+      Files.write(etc.resolve(file.getKey()), file.getValue());
+    }
+    pair.standby().stop();
+    try (ServerProcess late =
+        ServerProcess.startUntil(etc.getParent(), "synchronous standby", "--start-timeout=600")) {
+      late.awaitOutput("health:check", "synchronous standby");
+      assertFalse(server.steps.scan(server.sdk, LoadedServer.TABLE).isEmpty());
+
+      pair.standby().start();
+      late.awaitServing("main");
+      late.stop();
     }
   }
 

@@ -16,6 +16,7 @@ import io.stillpoint.tck.history.load.WorkloadSchema;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -81,7 +82,7 @@ final class LoadedServer implements AutoCloseable {
     process.awaitOutput("health:check", "\\A0\n");
   }
 
-  String log() throws IOException {
+  private String log() throws IOException {
     return Files.readString(process.data().resolve("log/stillpoint.log"));
   }
 
@@ -107,7 +108,10 @@ final class LoadedServer implements AutoCloseable {
   void finishAndCheck() throws Exception {
     clients.finishAndCheck();
     Dump dump = steps.stableDump(process, MODEL, () -> {});
-    new HistoryChecker().check(history.entries(), List.of(dump)).assertAccepted();
+    // Ten times the default step limit, because each unknown outcome widens the search.
+    new HistoryChecker(200_000_000, 16, Duration.ofSeconds(10))
+        .check(history.entries(), List.of(dump))
+        .assertAccepted();
   }
 
   @Override
