@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the sessions that keep this instance's requests waiting for a lock, on any server (HA-3).
- * It never reads a session's query, which can contain secrets. Not thread-safe.
+ * Finds the sessions that keep this instance's requests waiting for a lock (HA-3). It never reads a
+ * session's query, which can contain secrets. Not thread-safe.
  *
  * <p>Requests give up after seconds. A session is therefore still reported for a minute after the
  * last of them, unless its transaction ends.
@@ -29,10 +29,18 @@ final class LockWaitSampler {
    * Follows each wait to its end, since a blocker may itself be waiting. Drops and builds of
    * segment indexes are not requests, and are expected to wait. The parameter has the earlier
    * blockers.
+   *
+   * <p>Reading {@code pg_locks} briefly stops all locking. The query therefore reads it only if a
+   * session waits, or if acting as the owner role hides that.
    */
   private static final String SELECT =
       """
-      WITH RECURSIVE locks AS MATERIALIZED (SELECT * FROM pg_locks),
+      WITH RECURSIVE earlier AS (SELECT unnest(?::integer[]) AS pid),
+      locks AS MATERIALIZED (
+        SELECT * FROM pg_locks WHERE EXISTS (TABLE earlier) OR EXISTS (
+          SELECT FROM pg_stat_get_activity(NULL) a
+          WHERE a.application_name = current_setting('application_name')
+          AND (a.wait_event_type = 'Lock' OR NOT pg_has_role(session_user, 'USAGE')))),
       waiters AS (
         SELECT l.pid, coalesce(l.relation::regclass::text, 'a row or key') AS awaited
         FROM locks l, pg_stat_get_activity(l.pid) a
@@ -43,7 +51,7 @@ final class LockWaitSampler {
       chain AS (TABLE waiters UNION SELECT unnest(pg_blocking_pids(pid)), awaited FROM chain),
       blockers AS (
         SELECT pid, max(awaited) AS awaited
-        FROM (TABLE chain UNION ALL SELECT unnest(?::integer[]), NULL) seen
+        FROM (TABLE chain UNION ALL SELECT pid, NULL FROM earlier) seen
         WHERE pid NOT IN (SELECT pid FROM waiters) GROUP BY pid)
       SELECT b.pid,
         (SELECT min(virtualtransaction) FROM locks l WHERE coalesce(l.pid, 0) = b.pid),
