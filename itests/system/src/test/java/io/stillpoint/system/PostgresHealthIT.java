@@ -105,6 +105,12 @@ class PostgresHealthIT {
       Waits.until("health names it", () -> health().contains(session));
       Waits.until(
           "the diagnosis names it", () -> admin.shell("instance:diag", "pg").contains(session));
+      Waits.until(
+          "the table is named",
+          () ->
+              health()
+                  .matches(
+                      "(?s).*'Music' of account[^\\]]*Scan requests failed(?![^\\]]*permission).*"));
     } finally {
       clients.shutdownNow();
     }
