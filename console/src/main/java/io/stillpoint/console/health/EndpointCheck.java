@@ -12,11 +12,12 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 
 /**
- * Fails unless the DynamoDB endpoint listens, and warns if it has rejected a change of settings.
+ * Fails if the DynamoDB endpoint is closed or draining, and warns if it has rejected a change of
+ * settings.
  */
 @Component(property = {"hc.name=endpoint", "hc.tags=" + HealthMonitor.READY})
 public final class EndpointCheck implements HealthCheck {
-  /** The value of {@code stillpoint.http.status} while the endpoint accepts connections. */
+  /** The value of {@code stillpoint.http.status} while the endpoint wants new clients. */
   private static final String STATUS_LISTENING = "LISTENING";
 
   private final BundleContext context;

@@ -3,15 +3,22 @@ package io.stillpoint.console.server;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.server.config.Lifecycle;
+import java.util.Collection;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 
-/** Starts a graceful shutdown by stopping the OSGi framework. */
+/**
+ * Starts a graceful shutdown through the launcher's drain or, if there is none, by stopping the
+ * OSGi framework.
+ */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("server:stop")
 @Command(header = "Stops the server after finishing requests in flight.", footer = "  server:stop")
@@ -21,9 +28,15 @@ public final class ServerStop extends ShellCommand {
   @Override
   protected String execute() {
     try {
-      // Returns immediately: the framework stops its bundles on another thread.
-      context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).stop();
-    } catch (BundleException e) {
+      Collection<ServiceReference<Runnable>> drains =
+          context.getServiceReferences(Runnable.class, "(" + Lifecycle.STOP_REQUEST + "=*)");
+      // Both return immediately, and stop the bundles on another thread.
+      if (drains.isEmpty()) {
+        context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).stop();
+      } else {
+        context.getService(drains.iterator().next()).run();
+      }
+    } catch (BundleException | InvalidSyntaxException e) {
       throw CommandException.failed("Cannot stop the server: " + e.getMessage());
     }
     return "Stopping.";

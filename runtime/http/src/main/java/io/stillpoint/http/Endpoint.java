@@ -13,7 +13,9 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface Endpoint extends Supplier<Map<String, Object>> {
-  /** Service property: {@link #LISTENING}, {@link #WAITING} or {@link #FAILED}. */
+  /**
+   * Service property: {@link #LISTENING}, {@link #DRAINING}, {@link #WAITING} or {@link #FAILED}.
+   */
   String STATUS = "stillpoint.http.status";
 
   /**
@@ -23,7 +25,7 @@ public interface Endpoint extends Supplier<Map<String, Object>> {
 
   /**
    * Service property: why the listener failed and what the operator can do. Present after a
-   * failure.
+   * failure, and while draining.
    */
   String REASON = "stillpoint.http.reason";
 
@@ -35,6 +37,9 @@ public interface Endpoint extends Supplier<Map<String, Object>> {
 
   /** Value of {@link #STATUS} while the server accepts requests at {@link #ADDRESS}. */
   String LISTENING = "LISTENING";
+
+  /** Value of {@link #STATUS} while the server still accepts requests, but is about to stop. */
+  String DRAINING = "DRAINING";
 
   /** Value of {@link #STATUS} if the listener could not start; see {@link #REASON}. */
   String FAILED = "FAILED";

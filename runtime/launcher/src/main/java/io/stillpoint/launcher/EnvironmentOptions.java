@@ -14,7 +14,15 @@ import java.util.Map;
  */
 final class EnvironmentOptions {
   private static final List<String> START_OPTIONS =
-      List.of("port", "host", "admin-port", "admin-host", "log-format", "start-timeout", "seed");
+      List.of(
+          "port",
+          "host",
+          "admin-port",
+          "admin-host",
+          "log-format",
+          "start-timeout",
+          "drain",
+          "seed");
 
   /** A server in memory ignores these, as it does the data folder. */
   private static final List<String> DEPLOYMENT_OPTIONS =

@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
  * @param pin the jar of a backend to pin before the start
  * @param port the endpoint port; 0 selects a free one
  * @param startTimeout how long the server may take to become ready; empty for no limit
+ * @param drain the value of {@code --drain}; see {@link DrainTime}
  * @param command the shell command for {@link Verb#EXEC}; otherwise empty
  */
 record Invocation(
@@ -39,6 +40,7 @@ record Invocation(
     Optional<String> host,
     Optional<String> corsOrigins,
     Optional<Duration> startTimeout,
+    Optional<Duration> drain,
     MonitoringOptions monitoring,
     DeploymentOptions deployment,
     String command) {
@@ -95,6 +97,7 @@ record Invocation(
         Optional.empty(),
         Optional.empty(),
         OptionalInt.empty(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

@@ -57,6 +57,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 final class LauncherOptions {
   static final String DEFAULT_PROGRAM = "bin/stillpoint";
   private static final int MAX_PORT = 65_535;
+  private static final int MAX_DRAIN_SECONDS = 3600;
 
   @Option(
       names = "--data",
@@ -152,6 +153,12 @@ final class LauncherOptions {
   @Nullable Integer startTimeout;
 
   @Option(
+      names = "--drain",
+      paramLabel = "N",
+      description = "Serve N seconds after SIGTERM (default: 5 with --database or --host).")
+  @Nullable Integer drain;
+
+  @Option(
       names = {"-h", "--help"},
       usageHelp = true,
       description = "Show this help.")
@@ -209,6 +216,7 @@ final class LauncherOptions {
         Optional.ofNullable(options.startTimeout)
             .filter(seconds -> seconds > 0)
             .map(Duration::ofSeconds),
+        Optional.ofNullable(options.drain).map(Duration::ofSeconds),
         options.monitoring(),
         DeploymentOptions.parse(options.database, options.databasePassword, options.masterKey),
         "");
@@ -238,6 +246,10 @@ final class LauncherOptions {
     checkDevelopment(name.equals("start"));
     if (startTimeout != null && (!name.equals("start") || startTimeout < 0)) {
       throw usage("--start-timeout applies only to start, and takes a number of seconds.");
+    }
+    if (drain != null && (!name.equals("start") || drain < 0 || drain > MAX_DRAIN_SECONDS)) {
+      throw usage(
+          "--drain applies only to start, and takes 0 to " + MAX_DRAIN_SECONDS + " seconds.");
     }
     Verb verb =
         switch (name) {

@@ -57,7 +57,7 @@ final class Server {
    * returning.
    *
    * @param onReady receives the endpoint's address once the server is ready
-   * @return the exit status after {@code server:stop}
+   * @return the exit status after a bundle has stopped the framework
    * @throws LaunchException if startup fails
    */
   int run(Consumer<String> onReady) throws LaunchException {
@@ -81,6 +81,7 @@ final class Server {
         StartupProgress progress = new StartupProgress(invocation.startTimeout(), terminal::warn);
         framework.start(progress);
         String address = Readiness.await(framework.context(), home, progress);
+        new Drain(DrainTime.of(invocation), framework.context(), folder, terminal).install();
         terminal.info(
             Banner.text(
                 address, Readiness.adminAddress(framework.context()), folder, log.file(), program));
@@ -179,7 +180,7 @@ final class Server {
     return settings;
   }
 
-  /** Handles SIGTERM, SIGINT or SIGHUP and returns the exit status. */
+  /** Stops the server after a signal or a {@link Drain}, and returns the exit status. */
   private int shutDown(ServerFramework framework, DataFolder folder, ServerLog log) {
     terminal.info("Stopping: rejecting new requests and finishing those in flight.");
     // Print this before any output from stopping bundles.

@@ -154,6 +154,7 @@ public final class ServerProcess implements AutoCloseable {
             "STILLPOINT_JAVA_OPTS",
             "-Xms112m -Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "
                 + System.getProperty("stillpoint.agent", ""));
+    builder.environment().put("STILLPOINT_DRAIN", "0");
     builder.environment().putAll(environment);
     Process started = builder.start();
     process = started;

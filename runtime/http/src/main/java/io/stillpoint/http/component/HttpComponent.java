@@ -6,8 +6,10 @@ import io.stillpoint.http.Endpoint;
 import io.stillpoint.http.config.Settings;
 import io.stillpoint.http.server.BindException;
 import io.stillpoint.http.server.HttpServer;
+import io.stillpoint.http.server.Phase;
 import io.stillpoint.server.config.ConfigurationTracker;
 import io.stillpoint.server.config.Development;
+import io.stillpoint.server.config.Lifecycle;
 import java.net.URI;
 import java.util.Dictionary;
 import java.util.HashMap;
@@ -48,6 +50,9 @@ public final class HttpComponent {
   private final ServiceRegistration<Endpoint> registration;
   private final ConfigurationTracker status;
   private volatile @Nullable HttpServer server;
+
+  /** References are bound in the order of their names, so this is set before the handler is. */
+  private volatile Phase phase = Phase.SERVING;
 
   /** The error from the latest configuration attempt, or null if it succeeded. */
   private @Nullable String problem;
@@ -92,14 +97,22 @@ public final class HttpComponent {
   @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
   synchronized void bindCondition(Condition condition, Map<String, ?> properties) {
     // The target of a reference would appear among the settings, as an unknown key.
-    if (Development.SEEDED.equals(properties.get(Condition.CONDITION_ID))) {
+    Object id = properties.get(Condition.CONDITION_ID);
+    if (Lifecycle.STARTING.equals(id)) {
+      phase = Phase.STARTING;
+    } else if (Lifecycle.DRAINING.equals(id)) {
+      phase = Phase.DRAINING;
+      registration.setProperties(serviceProperties());
+    } else if (Development.SEEDED.equals(id)) {
       awaitingSeed = false;
       Optional.ofNullable(postponed).ifPresent(this::modified);
     }
   }
 
-  void unbindCondition(Condition condition) {
-    // Declarative Services requires this method for a dynamic reference.
+  void unbindCondition(Condition condition, Map<String, ?> properties) {
+    if (Lifecycle.STARTING.equals(properties.get(Condition.CONDITION_ID))) {
+      phase = Phase.SERVING;
+    }
   }
 
   @Modified
@@ -201,7 +214,7 @@ public final class HttpComponent {
   private HttpServer listen(Settings requested) throws BindException {
     HttpServer previous = server;
     if (previous == null || previous.address().getPort() != requested.port()) {
-      HttpServer started = new HttpServer(requested, () -> handler);
+      HttpServer started = new HttpServer(requested, () -> handler, () -> phase);
       server = started;
       if (previous != null) {
         previous.close();
@@ -212,11 +225,11 @@ public final class HttpComponent {
     server = null;
     previous.close();
     try {
-      HttpServer started = new HttpServer(requested, () -> handler);
+      HttpServer started = new HttpServer(requested, () -> handler, () -> phase);
       server = started;
       return started;
     } catch (BindException e) {
-      server = new HttpServer(previous.settings(), () -> handler);
+      server = new HttpServer(previous.settings(), () -> handler, () -> phase);
       throw e;
     }
   }
@@ -237,7 +250,12 @@ public final class HttpComponent {
       properties.put(Endpoint.REASON, problem);
       return FrameworkUtil.asDictionary(properties);
     }
-    properties.put(Endpoint.STATUS, Endpoint.LISTENING);
+    if (phase == Phase.DRAINING) {
+      properties.put(Endpoint.STATUS, Endpoint.DRAINING);
+      properties.put(Endpoint.REASON, "The server is draining, and will then stop.");
+    } else {
+      properties.put(Endpoint.STATUS, Endpoint.LISTENING);
+    }
     properties.put(Endpoint.ADDRESS, running.address().toString());
     if (problem != null) {
       properties.put(Endpoint.REJECTED_CONFIGURATION, problem);

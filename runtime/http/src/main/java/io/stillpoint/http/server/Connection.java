@@ -226,7 +226,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
     } else if (++unauthenticated == MAX_UNAUTHENTICATED && !inputDone) {
       server.evictions().record(Evictions.PIPELINING, peer);
       exchange.linger = true;
-      drain();
+      finish();
+    }
+    if (server.isDraining()) {
+      // Only a response can end a connection safely: an idle one may have a request on its way.
+      exchange.linger = true;
+      finish();
     }
     client.setBusy(--unanswered > 0);
     if (responses.isWriting()
@@ -280,7 +285,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   // ---- timeouts and shutdown
 
   /** Stops accepting requests. The connection closes after its last response. */
-  void drain() {
+  void finish() {
     if (inbound == null) {
       inputDone = true;
       processDeferred();

@@ -45,7 +45,11 @@ public final class HttpServer implements AutoCloseable {
   /** About twice the heap that a connection needs for the largest unfinished header. */
   private static final int HEAP_PER_CONNECTION = 96 * 1024;
 
+  /** How long the connections that were accepted at the end of a drain have to begin a request. */
+  private static final int LAST_REQUESTS_MILLIS = 1000;
+
   private final Supplier<RequestHandler> handler;
+  private final Supplier<Phase> phase;
   private final long processLimit =
       Math.min(OpenFiles.connectionLimit(), Runtime.getRuntime().maxMemory() / HEAP_PER_CONNECTION);
   private final Evictions evictions = new Evictions("endpoint");
@@ -60,18 +64,22 @@ public final class HttpServer implements AutoCloseable {
   private volatile HostNames hostNames;
   private volatile @Nullable ReloadingTls tls;
   private volatile boolean stopping;
+  private volatile boolean portClosed;
 
   /**
    * Binds the address and starts serving.
    *
    * @param handler returns the current engine, or null if there is none; called on an event loop
    *     for each request, so it must not block
+   * @param phase returns the current phase, likewise without blocking
    * @throws BindException if the address or the TLS files are unusable; no thread or socket is left
    *     open
    */
-  public HttpServer(Settings settings, Supplier<RequestHandler> handler) throws BindException {
+  public HttpServer(Settings settings, Supplier<RequestHandler> handler, Supplier<Phase> phase)
+      throws BindException {
     this.settings = settings;
     this.handler = handler;
+    this.phase = phase;
     this.hostNames = new HostNames(settings.host(), settings.hosts());
     tls = loadTls(settings.tls());
     loops = new EventLoops(THREAD_NAME, settings.threads());
@@ -129,7 +137,7 @@ public final class HttpServer implements AutoCloseable {
       tls = loadTls(changed.tls());
     }
     if (schemeChanged) {
-      drainConnections();
+      finishConnections();
     }
     hostNames = new HostNames(settings.host(), changed.hosts());
     settings =
@@ -144,9 +152,9 @@ public final class HttpServer implements AutoCloseable {
             changed.corsOrigins());
   }
 
-  private void drainConnections() {
+  private void finishConnections() {
     for (EventLoopContext loop : contexts) {
-      loop.eventLoop().execute(() -> loop.connections().forEach(Connection::drain));
+      loop.eventLoop().execute(() -> loop.connections().forEach(Connection::finish));
     }
   }
 
@@ -200,10 +208,14 @@ public final class HttpServer implements AutoCloseable {
   /** Returns the response to {@code GET /}, which load balancers use as a readiness probe. */
   DirectResponse health() {
     RequestHandler engine = handler();
-    return engine != null && engine.isReady()
+    return engine != null && phase.get() == Phase.SERVING && engine.isReady()
         ? DirectResponse.healthy(settings.region())
         : DirectResponse.unavailable(
             MediaType.JSON_1_0, "The server is not ready. Run health:check to see why.");
+  }
+
+  boolean isDraining() {
+    return phase.get() == Phase.DRAINING;
   }
 
   boolean isStopping() {
@@ -229,7 +241,7 @@ public final class HttpServer implements AutoCloseable {
 
   void connectionClosed(Client client) {
     limiter.remove(client);
-    if (stopping && limiter.size() == 0) {
+    if (portClosed && limiter.size() == 0) {
       allClosed.countDown();
     }
   }
@@ -244,23 +256,39 @@ public final class HttpServer implements AutoCloseable {
     if (stopping) {
       return;
     }
+    if (isDraining()) {
+      // A slow balancer still sends clients. It can redirect those that are refused, but not those
+      // that were accepted.
+      closePort();
+      awaitAllClosed(LAST_REQUESTS_MILLIS);
+    }
     // Set the flag first, so that no new request starts once the port is closed.
     stopping = true;
-    listener.close().awaitUninterruptibly(FORCED_STOP_MILLIS);
-    drainConnections();
-    try {
-      int grace = settings.limits().stopTimeoutMillis();
-      if (limiter.size() > 0 && !allClosed.await(grace, TimeUnit.MILLISECONDS)) {
-        LOG.warn(
-            "{} requests did not finish within {} ms; closing {} connections.",
-            budget.requests(),
-            grace,
-            limiter.size());
-      }
-    } catch (InterruptedException e) {
-      // An interrupt ends the grace period early.
-      Thread.currentThread().interrupt();
+    closePort();
+    finishConnections();
+    int grace = settings.limits().stopTimeoutMillis();
+    if (!awaitAllClosed(grace)) {
+      LOG.warn(
+          "{} requests did not finish within {} ms; closing {} connections.",
+          budget.requests(),
+          grace,
+          limiter.size());
     }
     loops.stop();
+  }
+
+  private void closePort() {
+    listener.close().awaitUninterruptibly(FORCED_STOP_MILLIS);
+    portClosed = true;
+  }
+
+  /** Returns whether all connections closed in time. An interrupt ends the wait early. */
+  private boolean awaitAllClosed(int millis) {
+    try {
+      return limiter.size() == 0 || allClosed.await(millis, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 }

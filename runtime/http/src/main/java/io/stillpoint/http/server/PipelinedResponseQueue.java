@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.ssl.SslHandler;
 import io.stillpoint.engine.request.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -176,7 +177,12 @@ final class PipelinedResponseQueue {
     timeouts.startLingering();
     // Discard further input without decoding it.
     ctx.pipeline().remove(HttpRequestDecoder.class);
-    socket.shutdownOutput();
+    SslHandler tls = ctx.pipeline().get(SslHandler.class);
+    if (tls == null) {
+      socket.shutdownOutput();
+    } else {
+      tls.closeOutbound().addListener(sent -> socket.shutdownOutput());
+    }
     socket.config().setAutoRead(true);
   }
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 abstract class ServerTest {
   final TestEngine engine = new TestEngine();
   private final List<RawClient> clients = new ArrayList<>();
+  volatile Phase phase = Phase.SERVING;
   private HttpServer server;
 
   static Settings settings(Object... keysAndValues) throws Exception {
@@ -35,7 +36,7 @@ abstract class ServerTest {
   }
 
   HttpServer start(RequestHandler handler, Object... keysAndValues) throws Exception {
-    server = new HttpServer(settings(keysAndValues), () -> handler);
+    server = new HttpServer(settings(keysAndValues), () -> handler, () -> phase);
     return server;
   }
 

@@ -10,7 +10,10 @@ import io.stillpoint.http.server.RawClient.RawResponse;
 import java.net.URI;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Tests graceful shutdown: in-flight requests finish, new ones are ignored, and no thread leaks.
@@ -89,6 +92,54 @@ class StopTest extends ServerTest {
     assertFalse(stop.isAlive());
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"STARTING", "DRAINING"})
+  @Tag("HA-5")
+  void servesWithoutBeingReady(Phase current) throws Exception {
+    start();
+    phase = current;
+    assertEquals(503, connect().call("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n").status());
+    assertEquals(200, connect().call(post("Echo", "{}")).status());
+  }
+
+  @Test
+  @Tag("HA-5")
+  void drainEndsPooledConnectionWithItsNextResponse() throws Exception {
+    start();
+    RawClient pooled = connect();
+    assertEquals("keep-alive", pooled.call(post("Echo", "{}")).header("connection"));
+    phase = Phase.DRAINING;
+    assertEquals("close", pooled.call(post("Echo", "{}")).header("connection"));
+    assertEquals(-1, pooled.socket().getInputStream().read());
+  }
+
+  @Test
+  @Tag("HA-5")
+  void drainAnswersEveryDispatchedRequestAndDispatchesNoLaterOne() throws Exception {
+    start();
+    RawClient client = connect().send(post("Wait", "{}") + post("Wait", "{}"));
+    List<TestEngine.Pending> dispatched = List.of(engine.next(), engine.next());
+    phase = Phase.DRAINING;
+    dispatched.get(0).respond("{}");
+    assertEquals("keep-alive", client.read().header("connection"));
+    client.send(post("Wait", "{}"));
+    dispatched.get(1).respond("{}");
+    assertEquals("close", client.read().header("connection"));
+    assertEquals(-1, client.socket().getInputStream().read());
+    assertEquals(0, engine.waiting());
+  }
+
+  @Test
+  @Tag("HA-5")
+  void closesIdleConnectionWithoutResetAfterDrain() throws Exception {
+    start();
+    RawClient idle = connect();
+    idle.call(post("Echo", "{}"));
+    phase = Phase.DRAINING;
+    server().close();
+    assertEquals(-1, idle.socket().getInputStream().read());
+  }
+
   private static boolean accepts(URI address) {
     try (RawClient probe = new RawClient(address)) {
       return probe.socket().isConnected();
@@ -103,7 +154,8 @@ class StopTest extends ServerTest {
     int port = server().address().getPort();
     BindException error =
         assertThrows(
-            BindException.class, () -> new HttpServer(settings("port", port), () -> engine));
+            BindException.class,
+            () -> new HttpServer(settings("port", port), () -> engine, () -> phase));
     assertEquals(
         "Port " + port + " on 127.0.0.1 is in use. Choose another with --port.",
         error.getMessage());

@@ -163,4 +163,20 @@ class TlsTest extends ServerTest {
         BindException.class, () -> start("tlsCertificate", "none.pem", "tlsKey", "none.pem"));
     assertThrows(IllegalArgumentException.class, () -> start("tlsCertificate", "cert.pem"));
   }
+
+  @Test
+  @Tag("HA-5")
+  void drainsWithoutResets() throws Exception {
+    start(install("EC", "EC"));
+    try (RawClient busy = connectSecurely();
+        RawClient idle = connectSecurely()) {
+      busy.call(RawClient.post("Echo", "{}"));
+      idle.call(RawClient.post("Echo", "{}"));
+      phase = Phase.DRAINING;
+      assertEquals("close", busy.call(RawClient.post("Echo", "{}")).header("connection"));
+      assertEquals(-1, busy.socket().getInputStream().read());
+      server().close();
+      assertEquals(-1, idle.socket().getInputStream().read());
+    }
+  }
 }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -240,6 +241,11 @@ public final class DataFolder implements AutoCloseable {
   /** Returns whether {@link #close} deletes the folder. */
   public boolean isTemporary() {
     return keepAlive != null;
+  }
+
+  /** Tells a waiting {@code stop} command that the server has begun to drain. */
+  public void recordDrain(Duration drain) throws IOException {
+    lock.recordDrain(drain);
   }
 
   /** Releases the lock, and deletes the folder if it is temporary. */

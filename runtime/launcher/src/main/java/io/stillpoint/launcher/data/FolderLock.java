@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -35,8 +36,9 @@ public final class FolderLock implements AutoCloseable {
    *
    * @param pid the process ID in the holder's namespace
    * @param start the start time, which guards against PID reuse; 0 if unknown
+   * @param drain how long the holder drains; zero until it has begun to
    */
-  public record Holder(long pid, long start) {
+  public record Holder(long pid, long start, Duration drain) {
     /** Returns the process, if it is visible and its start time matches. */
     public Optional<ProcessHandle> process() {
       return ProcessHandle.of(pid).filter(handle -> startOf(handle) == start);
@@ -63,7 +65,7 @@ public final class FolderLock implements AutoCloseable {
 
     private static Holder self() {
       ProcessHandle self = ProcessHandle.current();
-      return new Holder(self.pid(), startOf(self));
+      return new Holder(self.pid(), startOf(self), Duration.ZERO);
     }
   }
 
@@ -103,6 +105,11 @@ public final class FolderLock implements AutoCloseable {
     }
   }
 
+  /** Adds a line with the drain's length, which tells {@code stop} how long to wait. */
+  void recordDrain(Duration drain) throws IOException {
+    channel.write(StandardCharsets.UTF_8.encode(drain.toSeconds() + "\n"), channel.size());
+  }
+
   private static boolean tryLock(FileChannel channel) throws IOException {
     long deadline = System.nanoTime() + ACQUIRE_TIMEOUT_NANOS;
     while (channel.tryLock() == null) {
@@ -135,12 +142,15 @@ public final class FolderLock implements AutoCloseable {
   }
 
   private static Holder parse(String text) {
-    String[] parts = text.strip().split(" ", -1);
+    String[] parts = text.strip().split("\\s", -1);
     try {
-      return new Holder(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
+      return new Holder(
+          Long.parseLong(parts[0]),
+          Long.parseLong(parts[1]),
+          Duration.ofSeconds(parts.length > 2 ? Long.parseLong(parts[2]) : 0));
     } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
       // The holder has not written its identity yet.
-      return new Holder(0, 0);
+      return new Holder(0, 0, Duration.ZERO);
     }
   }
 

@@ -117,6 +117,13 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
         .map(listener -> text(listener, "stillpoint.admin.address"));
   }
 
+  /** Returns the endpoint's current address, or empty if it does not listen. */
+  public static Optional<String> endpointAddress(BundleContext context) {
+    return Optional.ofNullable(
+            new Readiness(context, "").find(ENDPOINT, "(stillpoint.http.address=*)"))
+        .map(endpoint -> text(endpoint, "stillpoint.http.address"));
+  }
+
   private void removeListeners() {
     try {
       context.removeServiceListener(this);

@@ -1,7 +1,9 @@
 package io.stillpoint.launcher.framework;
 
 import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.server.config.Lifecycle;
 import java.time.Duration;
+import java.util.Dictionary;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -9,13 +11,14 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.condition.Condition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Tells the operator what a starting server waits for, and enforces the optional time limit. The
- * console's readiness check fails for as long as a service has the property {@value #WAITING_FOR}.
- * Not thread safe.
+ * readiness probes of both listeners fail for as long as this class publishes {@link
+ * Lifecycle#STARTING}. Not thread safe.
  */
 public final class StartupProgress {
   /** How often a waiting caller should call {@link #waitingFor}. */
@@ -50,8 +53,12 @@ public final class StartupProgress {
   /** Marks the server as not ready. Call this before any bundle starts. */
   void publish(BundleContext context) {
     registration =
-        context.registerService(
-            Object.class, this, FrameworkUtil.asDictionary(Map.of(WAITING_FOR, "the bundles")));
+        context.registerService(Condition.class, Condition.INSTANCE, properties("the bundles"));
+  }
+
+  private static Dictionary<String, String> properties(String missing) {
+    return FrameworkUtil.asDictionary(
+        Map.of(Condition.CONDITION_ID, Lifecycle.STARTING, WAITING_FOR, missing));
   }
 
   /**
@@ -67,7 +74,7 @@ public final class StartupProgress {
           status, "not ready after " + limit.get().toSeconds() + " s: waiting for " + missing);
     }
     if (registration != null) {
-      registration.setProperties(FrameworkUtil.asDictionary(Map.of(WAITING_FOR, missing)));
+      registration.setProperties(properties(missing));
     }
     long seconds = elapsed.toSeconds();
     long interval = missing.equals(reported) ? REPEAT_SECONDS : MIN_REPORT_SECONDS;

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -16,7 +17,7 @@ import java.util.concurrent.TimeoutException;
  * to exit. It does not use the shell, so it also works during startup.
  */
 public final class StopCommand {
-  /** Longer than the server's own shutdown timeout. */
+  /** Longer than the server's own shutdown timeout. The time of a drain is added. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private StopCommand() {}
@@ -27,13 +28,7 @@ public final class StopCommand {
    * @throws LaunchException if no server is running or it does not exit
    */
   public static int run(Path data, PrintStream out) throws LaunchException {
-    FolderLock.Holder holder;
-    try {
-      holder =
-          FolderLock.holder(data.resolve("run")).orElseThrow(() -> ServerConnection.noServer(data));
-    } catch (IOException e) {
-      throw failed("cannot read " + data + ": " + e.getMessage());
-    }
+    FolderLock.Holder holder = holderOf(data).orElseThrow(() -> ServerConnection.noServer(data));
     ProcessHandle process =
         holder
             .process()
@@ -49,20 +44,38 @@ public final class StopCommand {
     if (!process.destroy()) {
       throw failed("no permission to stop process " + holder.pid());
     }
-    try {
-      process.onExit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    } catch (TimeoutException e) {
-      throw failed(
-          "process "
-              + holder.pid()
-              + " received SIGTERM but is still running after "
-              + TIMEOUT.toSeconds()
-              + " s");
-    } catch (InterruptedException | ExecutionException e) {
-      throw failed("interrupted while process " + holder.pid() + " was stopping");
+    if (!exitsWithin(process, TIMEOUT)) {
+      Duration drain = holderOf(data).map(FolderLock.Holder::drain).orElse(TIMEOUT);
+      if (!exitsWithin(process, drain)) {
+        throw failed(
+            "process "
+                + holder.pid()
+                + " received SIGTERM but is still running after "
+                + TIMEOUT.plus(drain).toSeconds()
+                + " s");
+      }
     }
     out.println("Stopped the server on " + data + ".");
     return ExitStatus.OK.code();
+  }
+
+  private static Optional<FolderLock.Holder> holderOf(Path data) throws LaunchException {
+    try {
+      return FolderLock.holder(data.resolve("run"));
+    } catch (IOException e) {
+      throw failed("cannot read " + data + ": " + e.getMessage());
+    }
+  }
+
+  private static boolean exitsWithin(ProcessHandle process, Duration time) throws LaunchException {
+    try {
+      process.onExit().get(time.toSeconds(), TimeUnit.SECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    } catch (InterruptedException | ExecutionException e) {
+      throw failed("interrupted while process " + process.pid() + " was stopping");
+    }
   }
 
   private static LaunchException failed(String message) {
