@@ -9,6 +9,7 @@ import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.util.Base64;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /** A self-signed certificate and its key, in PEM form. */
@@ -35,6 +36,12 @@ public record Pem(String certificate, String key) {
 
   /** Returns a client context that trusts this certificate. */
   public SSLContext trustingContext() throws Exception {
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, trustManagers(), null);
+    return context;
+  }
+
+  public TrustManager[] trustManagers() throws Exception {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
     store.setCertificateEntry(
@@ -44,8 +51,6 @@ public record Pem(String certificate, String key) {
                 new ByteArrayInputStream(certificate.getBytes(StandardCharsets.US_ASCII))));
     TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
     trust.init(store);
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(null, trust.getTrustManagers(), null);
-    return context;
+    return trust.getTrustManagers();
   }
 }

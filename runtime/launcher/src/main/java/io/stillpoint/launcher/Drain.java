@@ -6,7 +6,6 @@ import io.stillpoint.launcher.framework.Readiness;
 import io.stillpoint.launcher.log.Terminal;
 import io.stillpoint.server.config.Lifecycle;
 import io.stillpoint.support.concurrent.Threads;
-import io.stillpoint.support.concurrent.Wait;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -57,9 +56,12 @@ final class Drain {
         if (!wait.isZero()) {
           // On another thread, so that a stuck bundle or disk cannot prolong the wait.
           Threads.start("stillpoint-drain-notice", () -> announce(wait));
-          Wait.pause(wait);
+          // Wait needs the SPI, which only bundles can load.
+          Thread.sleep(wait.toMillis());
         }
       }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     } finally {
       System.exit(ExitStatus.OK.code());
     }

@@ -121,15 +121,28 @@ class ServerLifecycleIT {
 
   @Test
   @Tag("OPS-8")
-  void stopsOnSigint() throws Exception {
+  @Tag("HA-5")
+  void stopsOnSigintWithoutDrain() throws Exception {
     assumeFalse(ignoresInterrupts(), "not run: started in the background, where SIGINT is ignored");
-    StillpointProcess server = stillpoint.serve("--data", "d");
+    StillpointProcess server = stillpoint.serve("--data", "d", "--drain", "3600");
 
     String pid = Long.toString(server.process().pid());
     assertEquals(0, new ProcessBuilder("kill", "-INT", pid).start().waitFor());
 
     assertEquals(0, server.awaitExit(), server::transcript);
     server.awaitLine("Stopped.");
+  }
+
+  @Test
+  @Tag("HA-5")
+  void drainsFromShellUntilSecondRequest() throws Exception {
+    StillpointProcess server = stillpoint.serve("--data", "d", "--drain", "3600");
+
+    assertEquals(0, stillpoint.start("server:stop", "--data", "d").awaitExit());
+
+    server.awaitLine("Draining for 3600 s");
+    assertEquals(0, stillpoint.start("stop", "--data", "d").awaitExit());
+    assertEquals(0, server.awaitExit(), server::transcript);
   }
 
   /** Returns whether SIGINT is ignored, as in background jobs. Child processes inherit that. */
@@ -159,7 +172,7 @@ class ServerLifecycleIT {
   @Test
   @Tag("OPS-2")
   void stopCommandWaitsForExit() throws Exception {
-    StillpointProcess server = stillpoint.serve("--data", "d");
+    StillpointProcess server = stillpoint.serve("--data", "d", "--drain", "1");
 
     StillpointProcess stop = stillpoint.start("stop", "--data", "d");
 

@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Locates and runs the programs that the interoperability tests use. */
-final class Programs {
+public final class Programs {
   private Programs() {}
 
   /** Finds a program on the {@code PATH} or in {@code /usr/sbin}, or fails the test. */
-  static Path require(String name, String debianPackage) {
+  public static Path require(String name, String debianPackage) {
     return find(name)
         .orElseThrow(
             () ->

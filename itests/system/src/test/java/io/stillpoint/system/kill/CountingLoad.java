@@ -36,63 +36,88 @@ final class CountingLoad implements AutoCloseable {
   private final Set<Long> counts = ConcurrentHashMap.newKeySet();
   private final Map<String, AttributeValue> key =
       Map.of("id", AttributeValue.fromS(UUID.randomUUID().toString()));
+  private final List<DynamoDbClient> sdks;
   private volatile boolean stopped;
 
   CountingLoad(List<ServerProcess> servers) {
-    servers.forEach(server -> clients.add(threads.submit(() -> count(server))));
+    // The timeout is the SDK's default.
+    this(
+        servers.stream()
+            .map(server -> SdkClient.connect(server.endpoint(), Duration.ofSeconds(30), 1))
+            .toList(),
+        1);
+  }
+
+  /** Takes ownership of the SDK clients. */
+  CountingLoad(List<DynamoDbClient> sdks, int threadsPerClient) {
+    this.sdks = sdks;
+    for (int i = 0; i < threadsPerClient; i++) {
+      sdks.forEach(sdk -> clients.add(threads.submit(() -> count(sdk))));
+    }
   }
 
   static void createTable(ServerProcess server) throws Exception {
     try (DynamoDbClient sdk = Workloads.connect(server)) {
-      sdk.createTable(
-          table ->
-              table
-                  .tableName(TABLE)
-                  .billingMode("PAY_PER_REQUEST")
-                  .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build())
-                  .attributeDefinitions(
-                      AttributeDefinition.builder()
-                          .attributeName("id")
-                          .attributeType("S")
-                          .build()));
-      Workloads.await(
-          "the table",
-          () ->
-              sdk.describeTable(table -> table.tableName(TABLE))
-                  .table()
-                  .tableStatusAsString()
-                  .equals("ACTIVE"));
+      createTable(sdk);
     }
   }
 
-  private void count(ServerProcess server) {
-    // The timeout is the SDK's default.
-    try (DynamoDbClient sdk = SdkClient.connect(server.endpoint(), Duration.ofSeconds(30), 1)) {
-      while (!stopped && Wait.pause(Duration.ofMillis(50))) {
-        String count =
-            sdk.updateItem(
-                    update ->
-                        update
-                            .tableName(TABLE)
-                            .key(key)
-                            .updateExpression("ADD n :one")
-                            .expressionAttributeValues(Map.of(":one", AttributeValue.fromN("1")))
-                            .returnValues(ReturnValue.ALL_NEW))
-                .attributes()
-                .get("n")
-                .n();
-        assertTrue(counts.add(Long.valueOf(count)), "an increment was lost");
-      }
+  static void createTable(DynamoDbClient sdk) throws Exception {
+    sdk.createTable(
+        table ->
+            table
+                .tableName(TABLE)
+                .billingMode("PAY_PER_REQUEST")
+                .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build())
+                .attributeDefinitions(
+                    AttributeDefinition.builder().attributeName("id").attributeType("S").build()));
+    Workloads.await(
+        "the table",
+        () ->
+            sdk.describeTable(table -> table.tableName(TABLE))
+                .table()
+                .tableStatusAsString()
+                .equals("ACTIVE"));
+  }
+
+  private void count(DynamoDbClient sdk) {
+    while (!stopped && Wait.pause(Duration.ofMillis(50))) {
+      String count =
+          sdk.updateItem(
+                  update ->
+                      update
+                          .tableName(TABLE)
+                          .key(key)
+                          .updateExpression("ADD n :one")
+                          .expressionAttributeValues(Map.of(":one", AttributeValue.fromN("1")))
+                          .returnValues(ReturnValue.ALL_NEW))
+              .attributes()
+              .get("n")
+              .n();
+      assertTrue(counts.add(Long.valueOf(count)), "an increment was lost");
     }
+  }
+
+  /** Waits for 50 more increments, or for a failure that {@link #close} will report. */
+  void awaitProgress() throws Exception {
+    int target = counts.size() + 50;
+    Workloads.await(
+        "more increments",
+        () -> counts.size() >= target || clients.stream().anyMatch(Future::isDone));
   }
 
   @Override
   public void close() {
     stopped = true;
     threads.shutdown();
-    clients.forEach(
-        client ->
-            assertDoesNotThrow(() -> client.get(Workloads.TIMEOUT.toSeconds(), TimeUnit.SECONDS)));
+    try {
+      clients.forEach(
+          client ->
+              assertDoesNotThrow(
+                  () -> client.get(Workloads.TIMEOUT.toSeconds(), TimeUnit.SECONDS)));
+    } finally {
+      sdks.forEach(DynamoDbClient::close);
+    }
     assertEquals(counts.size(), Collections.max(counts), "an increment was applied twice");
   }
 }

@@ -178,6 +178,12 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
+  /** Starts a stopped server's replacement, on the same port and with the same environment. */
+  void startOn(Path newFolder) throws IOException, InterruptedException {
+    data = newFolder;
+    start();
+  }
+
   private void read(Process from, CompletableFuture<Boolean> serving) {
     try (BufferedReader lines =
         new BufferedReader(new InputStreamReader(from.getInputStream(), StandardCharsets.UTF_8))) {

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.engine.request.SignaturePolicy;
 import io.stillpoint.http.Endpoint;
 import io.stillpoint.server.config.ConfigurationTracker;
+import io.stillpoint.server.config.Lifecycle;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -31,6 +32,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.launch.Framework;
+import org.osgi.service.condition.Condition;
 
 /**
  * Tests the component's Endpoint service in a real framework, calling its lifecycle methods
@@ -179,5 +181,14 @@ class HttpComponentTest {
     component.modified(Map.of("port", 0));
     assertEquals(before, address());
     assertNull(property("stillpoint.http.configuration.refused"));
+  }
+
+  @Test
+  @Tag("HA-5")
+  void keepsListeningWhileDraining() throws Exception {
+    component = new HttpComponent(context, Map.of("port", 0));
+    component.bindCondition(Condition.INSTANCE, Map.of(Condition.CONDITION_ID, Lifecycle.DRAINING));
+    assertEquals("DRAINING", property("stillpoint.http.status"));
+    connect(address());
   }
 }

@@ -80,8 +80,12 @@ class UnloadTest {
               .getMethod("of", Map.class, UnaryOperator.class)
               .invoke(null, Map.of("port", 0), none);
       Supplier<RequestHandler> handler = () -> engine;
+      Object serving = bundle.loadClass(Phase.class.getName()).getField("SERVING").get(null);
+      Supplier<?> phase = () -> serving;
       Object server =
-          serverClass.getConstructor(settingsClass, Supplier.class).newInstance(settings, handler);
+          serverClass
+              .getConstructor(settingsClass, Supplier.class, Supplier.class)
+              .newInstance(settings, handler, phase);
       URI address = (URI) serverClass.getMethod("address").invoke(server);
       try (RawClient client = new RawClient(address)) {
         assertEquals("{}", client.call(RawClient.post("Echo", "{}")).text());
