@@ -159,9 +159,11 @@ public final class RegistryCache {
     return List.copyOf(listing.listed().values());
   }
 
-  /** Returns whether the last listing has a table on an instance. Does not block. */
-  public boolean listsTableOn(String instance) {
-    return listing.listed().values().stream().anyMatch(row -> row.instance().equals(instance));
+  /** Returns the instances on which the last listing has a table. Does not block. */
+  public Set<String> listedInstances() {
+    return listing.listed().values().stream()
+        .map(TableRegistration::instance)
+        .collect(Collectors.toSet());
   }
 
   /** Returns a table's last known instance if that is serving, or else null. Does not block. */

@@ -27,7 +27,8 @@ final class PeerComparison {
    *
    * @param serving the shared instances that serve
    * @param down tells whether an instance runs but does not serve, which its database may cause
-   * @param missing tells whether a needed instance does not run, which no database can cause
+   * @param missing tells whether a needed instance does not run, which no database can cause, or
+   *     has never served here, so that clients need not come
    */
   record Own(Set<String> serving, Predicate<String> down, Predicate<String> missing) {}
 

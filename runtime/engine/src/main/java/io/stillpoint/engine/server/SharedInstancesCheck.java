@@ -9,6 +9,7 @@ import io.stillpoint.engine.deployment.ServerRegistry.Peer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
@@ -39,6 +40,12 @@ public final class SharedInstancesCheck implements HealthCheck {
   /** The instances whose version has failed its probation. They do not count as serving. */
   private volatile Set<String> failing = Set.of();
 
+  /** The instances that this check has seen working. */
+  private final Set<String> worked = ConcurrentHashMap.newKeySet();
+
+  /** Whether a heartbeat has tried to read the reports from a serving home. */
+  private volatile boolean askedPeers;
+
   @Activate
   public SharedInstancesCheck(
       @Reference BackendDirectory backends,
@@ -53,10 +60,14 @@ public final class SharedInstancesCheck implements HealthCheck {
     failing = failingInstances;
     workingHome = homeGeneration();
     comparison = comparison.after(peers, ownInstances());
+    askedPeers = true;
   }
 
   /** Forgets the reports, which age unnoticed, unless this server has cut itself off from them. */
   void heartbeatMissed() {
+    if (backends.isServing(metadata.home())) {
+      askedPeers = true;
+    }
     if (!isSuspended(metadata.home()) && !hasBrokenItsHome()) {
       comparison = PeerComparison.NO_PEERS;
     }
@@ -80,6 +91,9 @@ public final class SharedInstancesCheck implements HealthCheck {
     } else if (comparison.hasPeers() && !isSuspended(home) && hasBrokenItsHome()) {
       return Optional.of(
           "The home instance '" + home + "' has not worked since this server stopped it.");
+    } else if (!askedPeers && backends.isShared(home) && lacksTables()) {
+      return Optional.of(
+          "An instance does not serve, and it is not known yet whether it does on another server.");
     }
     return comparison
         .findBetterThan(ownInstances())
@@ -87,6 +101,10 @@ public final class SharedInstancesCheck implements HealthCheck {
             better ->
                 "Server %s serves %s, and this server does not."
                     .formatted(better.server(), String.join(", ", better.instances())));
+  }
+
+  private boolean lacksTables() {
+    return tables.outage().isEmpty() && tables.listedInstances().stream().anyMatch(this::isOut);
   }
 
   private boolean hasBrokenItsHome() {
@@ -100,6 +118,7 @@ public final class SharedInstancesCheck implements HealthCheck {
   private PeerComparison.Own ownInstances() {
     Set<String> running =
         backends.instances().stream().map(InstanceState::name).collect(Collectors.toSet());
+    running.stream().filter(this::works).forEach(worked::add);
     return new PeerComparison.Own(
         running.stream()
             .filter(name -> works(name) && backends.isShared(name))
@@ -107,9 +126,10 @@ public final class SharedInstancesCheck implements HealthCheck {
         name -> running.contains(name) && isOut(name),
         // An instance that a rollout is adding or removing holds no table.
         name ->
-            !running.contains(name)
+            !(running.contains(name) && worked.contains(name))
                 && isOut(name)
-                && (backends.services().isExcluded(name) || tables.listsTableOn(name)));
+                && (backends.services().isExcluded(name)
+                    || tables.listedInstances().contains(name)));
   }
 
   private boolean isOut(String instance) {
