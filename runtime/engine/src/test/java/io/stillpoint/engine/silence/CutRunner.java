@@ -35,10 +35,13 @@ final class CutRunner implements AutoCloseable {
     threads = Executors.newFixedThreadPool(lanes, Threads.numberedFactory("lane"));
   }
 
-  /** Returns the cuts of an example, which a dry run reveals. */
+  /**
+   * Returns the cuts of an example, which a dry run reveals. One more follows the last round trip,
+   * because a poll in the background can shift the others.
+   */
   List<Cut> discover(Example example) {
     int roundTrips = inScene(scene -> scene.dryRun(example));
-    return IntStream.rangeClosed(1, roundTrips)
+    return IntStream.rangeClosed(1, roundTrips + 1)
         .boxed()
         .flatMap(
             roundTrip -> Stream.of(Loss.values()).map(loss -> new Cut(example, roundTrip, loss)))

@@ -13,6 +13,7 @@ import io.stillpoint.api.coordination.NewPublication;
 import io.stillpoint.api.coordination.PinnedRevision;
 import io.stillpoint.api.coordination.Publication;
 import io.stillpoint.api.coordination.Publications;
+import io.stillpoint.api.coordination.Publications.PublishResult;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.engine.silence.Example.Steps;
@@ -120,7 +121,13 @@ final class MetadataExamples {
     List<PinnedRevision> sources = List.of(new PinnedRevision(ROWS, name, createOldRow()));
     Publications publications = survivor.publications();
     return new Steps(
-        () -> victim.publications().publish(publication(VICTIM, sources), deadline()),
+        () -> {
+          PublishResult result =
+              victim.publications().publish(publication(VICTIM, sources), deadline());
+          if (result instanceof PublishResult.Stale || result instanceof PublishResult.Conflict) {
+            throw new TransientException("the survivor came first");
+          }
+        },
         () -> {
           appendToRow();
           publications.publish(publication(SURVIVOR, List.of()), deadline());

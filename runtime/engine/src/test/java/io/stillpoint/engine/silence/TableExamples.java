@@ -48,7 +48,7 @@ final class TableExamples {
           onTable("drop index", (victim, table) -> alter(victim, table, Set.of())),
           onTable("delete table", (victim, table) -> victim.storage.delete(table.at(), deadline())),
           onTable("bulk load", TableExamples::load),
-          onTable("scan", (victim, table) -> SampleTable.entries(victim, table, Spaces.ITEMS)),
+          new Example("large scan", TableExamples::scanLargeItems),
           SNAPSHOT);
 
   private TableExamples() {}
@@ -73,6 +73,21 @@ final class TableExamples {
     return new Steps(
         () -> victim.storage.create(table, deadline()),
         () -> use(scene.survivor, scene.survivor.storage.create(table, deadline()), List.of()));
+  }
+
+  /** The reply exceeds the sockets' buffers, so the database cannot finish sending it. */
+  private static Steps scanLargeItems(Scene scene) {
+    Peer victim = scene.startVictim();
+    StoredTable table = new SampleTable(scene.survivor, Shape.INDEXED).stored;
+    Bytes large = Bytes.wrap(new byte[400_000]);
+    for (int i = 0; i < 16; i++) {
+      Entry entry =
+          new Entry(new EntryKey(Bytes.utf8("large" + i), Bytes.EMPTY), WriteId.fresh(), large);
+      scene.survivor.storage.load(table.at(), Spaces.ITEMS, List.of(entry), deadline());
+    }
+    return new Steps(
+        () -> SampleTable.entries(victim, table, Spaces.ITEMS),
+        () -> useAndDelete(scene.survivor, table.id(), List.of()));
   }
 
   private static StoredTable alter(Peer server, StoredTable table, Set<Integer> spaces) {
