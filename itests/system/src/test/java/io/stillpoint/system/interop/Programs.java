@@ -27,7 +27,7 @@ public final class Programs {
    * Runs a program and returns its output. Fails with that output unless it succeeds within five
    * minutes.
    */
-  static String run(ProcessBuilder builder) throws Exception {
+  public static String run(ProcessBuilder builder) throws Exception {
     Path log = Files.createTempFile("program", ".log");
     Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
@@ -44,7 +44,8 @@ public final class Programs {
   /**
    * Installs packages from conda-forge into an environment, unless that already has the program.
    */
-  static void install(Path environment, String program, String... packages) throws Exception {
+  public static void install(Path environment, String program, String... packages)
+      throws Exception {
     if (!Files.isExecutable(environment.resolve("bin").resolve(program))) {
       ProcessBuilder builder =
           new ProcessBuilder("micromamba", "create", "-y", "-p", environment.toString());

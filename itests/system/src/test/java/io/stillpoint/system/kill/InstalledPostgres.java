@@ -1,13 +1,12 @@
 package io.stillpoint.system.kill;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import java.io.IOException;
+import io.stillpoint.system.interop.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A PostgreSQL server with all its programs, which the embedded one lacks. micromamba installs each
@@ -23,24 +22,13 @@ final class InstalledPostgres implements AutoCloseable {
    * Initializes a server in {@code folder/data}, with its WAL in {@code folder/wal}, and does not
    * start it.
    */
-  InstalledPostgres(int version, Path folder, int port) throws IOException {
+  InstalledPostgres(int version, Path folder, int port) throws Exception {
     this.folder = Files.createDirectories(folder);
     this.port = port;
     data = folder.resolve("data/postgres");
     Path home = Path.of(System.getProperty("user.home"), ".cache/stillpoint/postgresql-" + version);
     bin = home.resolve("bin");
-    if (!Files.isExecutable(bin.resolve("pg_upgrade"))) {
-      execute(
-          folder,
-          "micromamba",
-          "create",
-          "-y",
-          "-p",
-          home.toString(),
-          "-c",
-          "conda-forge",
-          "postgresql=" + version);
-    }
+    Programs.install(home, "pg_upgrade", "postgresql=" + version);
     run(
         "initdb",
         "--username=postgres",
@@ -52,12 +40,12 @@ final class InstalledPostgres implements AutoCloseable {
         "--waldir=" + folder.resolve("wal/postgres"));
   }
 
-  void start() throws IOException {
+  void start() throws Exception {
     run("pg_ctl", "start", "--log=postgres.log", "-o", "-c fsync=off -c unix_socket_directories=");
   }
 
   /** Starts the server, and creates the role and database of a {@link LoadedServer}. */
-  void startAndSetUp() throws IOException {
+  void startAndSetUp() throws Exception {
     start();
     for (String sql : LoadedServer.SETUP) {
       run("psql", "-c", sql);
@@ -69,7 +57,7 @@ final class InstalledPostgres implements AutoCloseable {
   }
 
   /** Runs one of PostgreSQL's programs on this server, and returns its output. */
-  String run(String program, String... arguments) throws IOException {
+  String run(String program, String... arguments) throws Exception {
     return execute(folder, command(program, arguments));
   }
 
@@ -88,28 +76,14 @@ final class InstalledPostgres implements AutoCloseable {
   }
 
   /** Runs any program, which must succeed, and returns its output. */
-  static String execute(Path directory, String... command) throws IOException {
-    Path log = directory.resolve("output.log");
-    Process process =
-        new ProcessBuilder(command)
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    try {
-      int status = process.onExit().orTimeout(10, TimeUnit.MINUTES).join().exitValue();
-      String output = Files.readString(log);
-      assertEquals(0, status, String.join(" ", command) + "\n" + output);
-      return output;
-    } finally {
-      process.destroyForcibly();
-    }
+  static String execute(Path directory, String... command) throws Exception {
+    return Programs.run(new ProcessBuilder(command).directory(directory.toFile()));
   }
 
   @Override
-  public void close() throws IOException {
+  public void close() {
     if (isRunning()) {
-      run("pg_ctl", "stop", "--mode=immediate");
+      assertDoesNotThrow(() -> run("pg_ctl", "stop", "--mode=immediate"));
     }
   }
 }
