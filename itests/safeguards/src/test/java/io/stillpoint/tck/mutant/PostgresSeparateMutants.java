@@ -27,8 +27,8 @@ final class PostgresSeparateMutants {
                 "PG-2/barrier")
             .edit(
                 "catalog/DefinitionLock.java",
-                "afterDefinitionRead.run(); return row == null",
-                "close(); afterDefinitionRead.run(); return row == null"),
+                "afterDefinitionRead.run(); PinnedTable pinned = row == null",
+                "close(); afterDefinitionRead.run(); PinnedTable pinned = row == null"),
         Mutant.ofPostgres(
                 "definition lock is released before the relations are locked",
                 DELETE + "blocksDeleteUntilRelationsAreLocked",
