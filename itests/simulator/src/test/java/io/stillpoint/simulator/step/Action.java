@@ -35,7 +35,7 @@ public enum Action implements StepKind {
       0,
       on ->
           on.source
-              .flatMap(site -> on.freeName())
+              .flatMap(site -> on.freeName(on.sourceTable().name.account()))
               .ifPresent(name -> new CopyWatch(on, on.target, name).run())),
 
   CREATE_TABLE(Actor.OPERATOR, 2, on -> on.freeName().ifPresent(on.tables()::create)),
