@@ -113,7 +113,7 @@ class MigrationTest {
   /** Runs once, when the thread that has set it has next located a table of the target. */
   private final ThreadLocal<Runnable> afterLocating = ThreadLocal.withInitial(() -> () -> {});
 
-  /** Runs before each commit and each load of items on the target. */
+  /** Runs before each commit and each load on the target. */
   private volatile Runnable beforeWrite = () -> {};
 
   private volatile int maxBatchEntries = Integer.MAX_VALUE;
@@ -122,7 +122,7 @@ class MigrationTest {
   private final TestBackend backend =
       TestBackend.inMemory()
           .around("flush", (arguments, real) -> canFlush)
-          .before("loadItems", deadline -> beforeWrite.run())
+          .before("load", deadline -> beforeWrite.run())
           .around(
               "commit",
               (arguments, real) -> {

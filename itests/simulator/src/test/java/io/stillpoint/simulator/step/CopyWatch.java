@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 /** Starts a migration, and checks what its copy shows while it is filled and updated. */
 record CopyWatch(Simulation simulation, Site site, TableName copy) {
   private static final int EXPORT_ATTEMPTS = 20;
-  private static final int UPDATES = 5;
+  private static final int UPDATES = 20;
   private static final int QUERIES_PER_UPDATE = 40;
 
   void run() {
