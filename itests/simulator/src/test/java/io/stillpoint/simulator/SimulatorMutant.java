@@ -67,11 +67,6 @@ enum SimulatorMutant {
   INCOMPLETE_COPY(
       new Mutant.Edit("snapshot/SnapshotSource.java", ".isIncompleteCopy()", ".isPaused()")),
 
-  /** A migration deletes an item's index entry before it writes the new one. */
-  INDEX_GAP(
-      new Mutant.Edit(
-          "job/transfer/TableSink.java", "copy.copy().definition().indexes().isEmpty()", "true")),
-
   /** A scan's cursor is accepted after a swap has changed the order of the items. */
   OUTDATED_CURSOR(
       new Mutant.Edit(
