@@ -64,8 +64,7 @@ enum SimulatorMutant {
       new Mutant.Edit("migration/MigrationWorker.java", "!draining.trustsStream()", "false")),
 
   /** A migration's copy is exported before it has all items. */
-  INCOMPLETE_COPY(
-      new Mutant.Edit("snapshot/SnapshotSource.java", ".isIncompleteCopy()", ".isPaused()")),
+  INCOMPLETE_COPY(new Mutant.Edit("migration/SourceOptions.java", "/* complete= */ false", "true")),
 
   /** A scan's cursor is accepted after a swap has changed the order of the items. */
   OUTDATED_CURSOR(
