@@ -64,7 +64,9 @@ enum SimulatorMutant {
       new Mutant.Edit("migration/MigrationWorker.java", "!draining.trustsStream()", "false")),
 
   /** A migration's copy is exported before it has all items. */
-  INCOMPLETE_COPY(new Mutant.Edit("migration/SourceOptions.java", "/* complete= */ false", "true")),
+  INCOMPLETE_COPY(
+      new Mutant.Edit(
+          "migration/SourceOptions.java", "normalize().toString(),", "normalize().toString(), !")),
 
   /** A scan's cursor is accepted after a swap has changed the order of the items. */
   OUTDATED_CURSOR(
