@@ -73,7 +73,7 @@ final class CutRunner implements AutoCloseable {
     TestDatabase database = databases.get();
     Peer survivor = new Peer(database, database.port());
     // Writes to a table with a stream post their notices in this table.
-    Patience.run(
+    Eventually.run(
         "the survivor must start",
         () ->
             survivor

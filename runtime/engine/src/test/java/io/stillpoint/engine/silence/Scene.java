@@ -45,7 +45,7 @@ final class Scene implements AutoCloseable {
 
   /** Runs the example without a fault, and returns the round trips of its operation. */
   int dryRun(Example example) {
-    return Patience.get(
+    return Eventually.get(
         "the operation must succeed without a fault",
         () -> {
           Example.Steps steps = prepare(example);
@@ -70,19 +70,20 @@ final class Scene implements AutoCloseable {
     proxy.silence();
 
     long began = System.nanoTime();
-    Patience.run("[HA-1/progress] the survivor must make progress", steps.progress());
+    Eventually.run("[HA-1/progress] the survivor must make progress", steps.progress());
     Duration waited = Duration.ofNanos(System.nanoTime() - began);
 
     proxy.cut();
     victims.forEach(Peer::disconnect);
     Outcome outcome = operation.orTimeout(2, TimeUnit.MINUTES).join();
-    Patience.run("[HA-1/data] the data must be correct", () -> steps.check().accept(outcome));
+    Eventually.run("[HA-1/data] the data must be correct", () -> steps.check().accept(outcome));
     return waited;
   }
 
   /** Also lets a new connection pool fill, so that few round trips are not the operation's. */
   private Example.Steps prepare(Example example) {
-    Example.Steps steps = Patience.get("the setup must succeed", () -> example.setup().apply(this));
+    Example.Steps steps =
+        Eventually.get("the setup must succeed", () -> example.setup().apply(this));
     Wait.until(
         Deadline.after(Duration.ofSeconds(5)), POLL, () -> proxy.idleTime().compareTo(QUIET) > 0);
     return steps;

@@ -8,15 +8,15 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /** Repeats a step that fails while a lock is held, or while the machine is busy. */
-final class Patience {
+final class Eventually {
   /** Shorter for a mutant, which is expected to use it up. */
   private static final long DEFAULT_SECONDS =
-      Patience.class.getClassLoader() instanceof MutantLoader ? 30 : 120;
+      Eventually.class.getClassLoader() instanceof MutantLoader ? 30 : 120;
 
   private static final Duration LIMIT =
       Duration.ofSeconds(Long.getLong("stillpoint.silence.seconds", DEFAULT_SECONDS));
 
-  private Patience() {}
+  private Eventually() {}
 
   static void run(String goal, Runnable step) {
     get(
