@@ -93,7 +93,11 @@ record ServerCommands(Simulation simulation, Site site) {
         "The damaged %s finds %s",
         server,
         subjects);
-    recover.apply(findings.get(0), findings.get(0).remedies().get(0)).require();
+    simulation
+        .command(
+            "reset the local state of " + server,
+            () -> recover.apply(findings.get(0), findings.get(0).remedies().get(0)))
+        .require();
     simulation.sleep(REPLACEMENT_TIME);
   }
 
