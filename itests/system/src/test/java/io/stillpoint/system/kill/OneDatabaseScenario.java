@@ -2,7 +2,7 @@ package io.stillpoint.system.kill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.system.StreamConsumer;
 import io.stillpoint.tck.history.History;
@@ -45,6 +45,7 @@ abstract class OneDatabaseScenario {
   private static final String TABLE = "accounts";
   private static final String RESTORED = "restored";
   private static final String INDEX = "added";
+  private static final int MAX_DOUBLINGS = 5;
 
   /** Has ten times the default step limit, because each unknown outcome widens the search. */
   private static final HistoryChecker CHECKER =
@@ -55,6 +56,7 @@ abstract class OneDatabaseScenario {
   private final long seed = Workloads.seed(getClass().getSimpleName());
   private final History history = new History("one database");
   private final TableModel table = WorkloadSchema.model(TABLE);
+  private int preloadedItems;
 
   /** Returns the name of the instance's file in {@code etc/}. */
   abstract String instanceFile();
@@ -68,8 +70,8 @@ abstract class OneDatabaseScenario {
   /** Starts the killed node again. */
   abstract void restartNode() throws Exception;
 
-  /** Returns enough for the backfill and the restore to outlast the requests that start them. */
-  int preloadedItems() {
+  /** Returns a size at which the backfill and the restore usually overlap. */
+  int initialItems() {
     return 1_000;
   }
 
@@ -97,10 +99,8 @@ abstract class OneDatabaseScenario {
         ServerProcess victim = ServerProcess.start(folder.resolve("victim"), config);
         DynamoDbClient sdk = Workloads.connect(survivor)) {
       steps.createTable(sdk, TABLE);
-      Workloads.preload(sdk, table, history, preloadedItems(), 1);
       new Transfers(new SdkClient(sdk, table), TABLE, history).openAccounts();
-      steps.awaitRestorable(sdk, TABLE, Instant.now());
-      steps.log("preloaded");
+      preload(sdk, initialItems());
       try (StreamConsumer consumer = new StreamConsumer(sdk, TABLE);
           TransferClients onSurvivor = new TransferClients(survivor, table, history, seed);
           TransferClients onVictim = new TransferClients(victim, table, history, seed + 1)) {
@@ -131,32 +131,57 @@ abstract class OneDatabaseScenario {
     }
   }
 
-  /** The server that receives a request normally claims its job, but the other one may. */
+  private void preload(DynamoDbClient sdk, int items) throws Exception {
+    Workloads.preload(sdk, table, history, preloadedItems, preloadedItems + items, 1);
+    preloadedItems += items;
+    steps.awaitRestorable(sdk, TABLE, Instant.now());
+    steps.log(preloadedItems + " items preloaded");
+  }
+
+  /**
+   * Returns once both jobs have been seen to run together. Nothing can pause a job from outside, so
+   * if one ends too soon, both start again with twice the items.
+   */
   private void startRestoreAndBackfill(ServerProcess server) throws Exception {
     try (DynamoDbClient sdk = Workloads.connect(server)) {
-      sdk.restoreTableToPointInTime(
-          r -> r.sourceTableName(TABLE).targetTableName(RESTORED).useLatestRestorableTime(true));
-      OnlineIndex.add(server, table, INDEX);
-      Workloads.await("the backfill starts", () -> isBackfilling(describe(sdk, TABLE)));
-      assertNotEquals(
-          TableStatus.ACTIVE, describe(sdk, RESTORED).tableStatus(), "the restore ended too soon");
+      for (int doublings = 0; !tryToOverlapJobs(server, sdk); doublings++) {
+        assertTrue(doublings < MAX_DOUBLINGS, "the restore or the backfill always ended too soon");
+        awaitRestoreAndBackfill(sdk);
+        sdk.deleteTable(request -> request.tableName(RESTORED));
+        steps.retryUntil(
+            "the restored table is gone", () -> !sdk.listTables().tableNames().contains(RESTORED));
+        OnlineIndex.drop(server, table, INDEX);
+        preload(sdk, preloadedItems);
+      }
     }
     steps.log("restore and backfill started");
   }
 
-  private static boolean isBackfilling(TableDescription description) {
-    assertNotEquals(
-        IndexStatus.ACTIVE, OnlineIndex.status(description, INDEX), "the backfill ended too soon");
-    return description.globalSecondaryIndexes().stream()
+  /** The server that receives a request normally claims its job, but the other one may. */
+  private boolean tryToOverlapJobs(ServerProcess server, DynamoDbClient sdk) throws Exception {
+    sdk.restoreTableToPointInTime(
+        r -> r.sourceTableName(TABLE).targetTableName(RESTORED).useLatestRestorableTime(true));
+    OnlineIndex.add(server, table, INDEX);
+    steps.retryUntil("the backfill has begun", () -> isBackfilling(sdk) || isIndexActive(sdk));
+    return steps.retry("both tables are described", () -> !isRestored(sdk) && isBackfilling(sdk));
+  }
+
+  private static boolean isBackfilling(DynamoDbClient sdk) {
+    return describe(sdk, TABLE).globalSecondaryIndexes().stream()
         .anyMatch(index -> Boolean.TRUE.equals(index.backfilling()));
   }
 
+  private static boolean isIndexActive(DynamoDbClient sdk) {
+    return OnlineIndex.status(describe(sdk, TABLE), INDEX) == IndexStatus.ACTIVE;
+  }
+
+  private static boolean isRestored(DynamoDbClient sdk) {
+    return describe(sdk, RESTORED).tableStatus() == TableStatus.ACTIVE;
+  }
+
   private void awaitRestoreAndBackfill(DynamoDbClient sdk) throws Exception {
-    steps.retryUntil(
-        "the index is active",
-        () -> OnlineIndex.status(describe(sdk, TABLE), INDEX) == IndexStatus.ACTIVE);
-    steps.retryUntil(
-        "the restore is done", () -> describe(sdk, RESTORED).tableStatus() == TableStatus.ACTIVE);
+    steps.retryUntil("the index is active", () -> isIndexActive(sdk));
+    steps.retryUntil("the restore is done", () -> isRestored(sdk));
   }
 
   private void checkHistory(ServerProcess server) throws Exception {
@@ -171,7 +196,7 @@ abstract class OneDatabaseScenario {
     Set<Map<String, AttributeValue>> items = steps.scan(sdk, RESTORED);
     Transfers.assertBalanced(items);
     assertEquals(
-        preloadedItems(),
+        preloadedItems,
         items.stream().filter(item -> item.get(WorkloadSchema.HASH).s().startsWith("f")).count(),
         "the preloaded items in the restored table");
   }

@@ -35,7 +35,7 @@ class OnlyCassandraIT extends OneDatabaseScenario {
   }
 
   @Override
-  int preloadedItems() {
+  int initialItems() {
     return 200;
   }
 

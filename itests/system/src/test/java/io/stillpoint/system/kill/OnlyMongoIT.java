@@ -7,7 +7,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 
 /** Kills the primary of a replica set of three members. */
-@Tag("failover")
+@Tag("kills")
 @Tag("MONGO-4")
 class OnlyMongoIT extends OneDatabaseScenario {
   private final ReplicaSet replicas = new ReplicaSet(3);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
  * Adds a synchronous standby to the settings of running servers, and later promotes it. The former
  * primary returns ready for writes, and must get none.
  */
-@Tag("failover")
+@Tag("kills")
 @Tag("PG-11")
 class OnlyPostgresIT extends OneDatabaseScenario {
   private ReplicatedPair pair;
@@ -83,5 +83,7 @@ class OnlyPostgresIT extends OneDatabaseScenario {
             .query(
                 "SELECT count(*) FROM pg_stat_user_tables WHERE n_tup_ins + n_tup_upd + n_tup_del > 0"),
         "the tables that were written on the former primary");
+    // Health warns for as long as a former primary runs.
+    pair.primary().crash();
   }
 }

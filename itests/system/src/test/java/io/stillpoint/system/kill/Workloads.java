@@ -115,19 +115,23 @@ public final class Workloads {
    */
   public static void preload(DynamoDbClient sdk, TableModel table, History history, int items)
       throws Exception {
-    preload(sdk, table, history, items, THREADS);
+    preload(sdk, table, history, 0, items, THREADS);
   }
 
-  /** Does the same with a given number of concurrent batches. */
-  static void preload(DynamoDbClient sdk, TableModel table, History history, int items, int threads)
+  /**
+   * Does the same for the items from {@code first} to before {@code end}, with a given number of
+   * concurrent batches.
+   */
+  static void preload(
+      DynamoDbClient sdk, TableModel table, History history, int first, int end, int threads)
       throws Exception {
     Client client = new SdkClient(sdk, table);
     ExecutorService pool = Executors.newFixedThreadPool(threads);
     try {
       List<Future<?>> batches = new ArrayList<>();
-      for (int from = 0; from < items; from += BATCH) {
+      for (int from = first; from < end; from += BATCH) {
         List<Write> batch = new ArrayList<>();
-        for (int i = from; i < Math.min(items, from + BATCH); i++) {
+        for (int i = from; i < Math.min(end, from + BATCH); i++) {
           batch.add(Write.put(new Key(table.name(), "S:f" + i / 50, "S:r" + i), image(i)));
         }
         batches.add(pool.submit(() -> write(client, history, batch)));
