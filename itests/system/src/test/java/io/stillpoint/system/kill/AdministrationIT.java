@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -66,8 +65,7 @@ class AdministrationIT {
   @AfterAll
   void checkHistoryAndStop() throws Exception {
     try {
-      server.finishAndCheck();
-      server.steps.assertStreamAndRestoreMatch(server.sdk, LoadedServer.TABLE, Instant.now());
+      server.finishAndCheckChangeLog();
       server.process.awaitOutput("health:check", "main: SERVING");
     } finally {
       if (server != null) {

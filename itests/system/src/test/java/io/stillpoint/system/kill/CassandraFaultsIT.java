@@ -15,7 +15,6 @@ import io.stillpoint.system.CassandraServers;
 import io.stillpoint.system.PostgresServers;
 import io.stillpoint.tck.history.History;
 import io.stillpoint.tck.history.check.Dump;
-import io.stillpoint.tck.history.check.HistoryChecker;
 import io.stillpoint.tck.history.check.Report;
 import io.stillpoint.tck.history.check.TableModel;
 import io.stillpoint.tck.history.load.SdkClient;
@@ -62,10 +61,6 @@ import software.amazon.awssdk.services.dynamodb.model.IndexStatus;
 class CassandraFaultsIT {
   private static final int ROUNDS = Integer.getInteger("stillpoint.ringRounds", 10);
   private static final String ADDED_INDEX = "added";
-
-  /** Has ten times the default step limit, because each unknown outcome widens the search. */
-  private static final HistoryChecker CHECKER =
-      new HistoryChecker(200_000_000, 16, Duration.ofSeconds(10));
 
   private static CassandraCluster cluster;
 
@@ -314,7 +309,8 @@ class CassandraFaultsIT {
       victim.signal("CONT");
       onVictim.finishAndCheck();
     }
-    Report report = CHECKER.check(history.entries(), List.of(stableDump(layout, survivor, table)));
+    Report report =
+        RingSteps.CHECKER.check(history.entries(), List.of(stableDump(layout, survivor, table)));
     report.assertAccepted();
     assertEquals(List.of(), report.weaklyChecked());
     steps.log(

@@ -8,7 +8,6 @@ import io.stillpoint.tck.history.Key;
 import io.stillpoint.tck.history.Operation.Write;
 import io.stillpoint.tck.history.Outcome;
 import io.stillpoint.tck.history.check.Dump;
-import io.stillpoint.tck.history.check.HistoryChecker;
 import io.stillpoint.tck.history.check.TableModel;
 import io.stillpoint.tck.history.load.Client;
 import io.stillpoint.tck.history.load.SdkClient;
@@ -16,7 +15,7 @@ import io.stillpoint.tck.history.load.WorkloadSchema;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -77,11 +76,6 @@ final class LoadedServer implements AutoCloseable {
     process.awaitOutput("health:check", cause);
   }
 
-  /** Waits until no health check fails or warns. */
-  void awaitHealthy() throws Exception {
-    process.awaitOutput("health:check", "\\A0\n");
-  }
-
   private String log() throws IOException {
     return Files.readString(process.data().resolve("log/stillpoint.log"));
   }
@@ -108,10 +102,13 @@ final class LoadedServer implements AutoCloseable {
   void finishAndCheck() throws Exception {
     clients.finishAndCheck();
     Dump dump = steps.stableDump(process, MODEL, () -> {});
-    // Ten times the default step limit, because each unknown outcome widens the search.
-    new HistoryChecker(200_000_000, 16, Duration.ofSeconds(10))
-        .check(history.entries(), List.of(dump))
-        .assertAccepted();
+    RingSteps.CHECKER.check(history.entries(), List.of(dump)).assertAccepted();
+  }
+
+  /** Like {@link #finishAndCheck}, and also compares the table with its stream and its archive. */
+  void finishAndCheckChangeLog() throws Exception {
+    finishAndCheck();
+    steps.assertStreamAndRestoreMatch(sdk, TABLE, Instant.now());
   }
 
   @Override

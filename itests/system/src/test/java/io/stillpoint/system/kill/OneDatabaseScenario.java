@@ -7,18 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.system.StreamConsumer;
 import io.stillpoint.tck.history.History;
 import io.stillpoint.tck.history.check.Dump;
-import io.stillpoint.tck.history.check.HistoryChecker;
 import io.stillpoint.tck.history.check.Report;
 import io.stillpoint.tck.history.check.TableModel;
 import io.stillpoint.tck.history.load.SdkClient;
 import io.stillpoint.tck.history.load.WorkloadSchema;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -46,10 +43,6 @@ abstract class OneDatabaseScenario {
   private static final String RESTORED = "restored";
   private static final String INDEX = "added";
   private static final int MAX_DOUBLINGS = 5;
-
-  /** Has ten times the default step limit, because each unknown outcome widens the search. */
-  private static final HistoryChecker CHECKER =
-      new HistoryChecker(200_000_000, 16, Duration.ofSeconds(10));
 
   final RingSteps steps = new RingSteps();
 
@@ -186,7 +179,7 @@ abstract class OneDatabaseScenario {
 
   private void checkHistory(ServerProcess server) throws Exception {
     Dump dump = steps.stableDump(server, OnlineIndex.with(table, INDEX), this::repairReplicas);
-    Report report = CHECKER.check(history.entries(), List.of(dump));
+    Report report = RingSteps.CHECKER.check(history.entries(), List.of(dump));
     report.assertAccepted();
     assertEquals(List.of(), report.weaklyChecked());
     steps.log(report.toString());
@@ -203,17 +196,7 @@ abstract class OneDatabaseScenario {
 
   /** A warning would ask for an operator, as that of a rollback or of a copied deployment does. */
   private void awaitHealthy(ServerProcess server) throws Exception {
-    AtomicReference<String> health = new AtomicReference<>();
-    try {
-      Workloads.await(
-          "the server is healthy",
-          () -> {
-            health.set(server.shell("health:check"));
-            return health.get().startsWith("0\n") && !health.get().contains("WARN");
-          });
-    } finally {
-      steps.log(health.get());
-    }
+    server.awaitHealthy();
     String instances = server.command("backend:list");
     assertFalse(instances.contains("sqlite"), instances);
   }

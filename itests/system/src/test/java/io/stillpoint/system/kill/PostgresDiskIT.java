@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -46,9 +45,8 @@ class PostgresDiskIT {
   @AfterAll
   void checkHistoryAndStop() throws Exception {
     try {
-      server.finishAndCheck();
-      server.steps.assertStreamAndRestoreMatch(server.sdk, LoadedServer.TABLE, Instant.now());
-      server.awaitHealthy();
+      server.finishAndCheckChangeLog();
+      server.process.awaitHealthy();
     } finally {
       for (AutoCloseable resource : started) {
         resource.close();

@@ -106,7 +106,7 @@ class PostgresUpgradeIT {
   /** After the start of a new timeline, health would warn until an operator has run recover. */
   @Test
   void staysOnItsTimeline() throws Exception {
-    server.awaitHealthy();
+    server.process.awaitHealthy();
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.datastax.oss.driver.api.core.DriverException;
 import io.stillpoint.system.StreamConsumer;
 import io.stillpoint.tck.history.check.Dump;
+import io.stillpoint.tck.history.check.HistoryChecker;
 import io.stillpoint.tck.history.check.TableModel;
 import io.stillpoint.tck.history.load.SdkTable;
 import io.stillpoint.tck.history.load.WorkloadSchema;
@@ -30,12 +31,14 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
 /**
- * The steps of {@link CassandraFaultsIT}, {@link ShardedMongoFaultsIT} and {@link
- * OneDatabaseScenario} that are not part of the history. Each is repeated until it succeeds.
+ * The steps of a fault test that are not part of its history. Each is repeated until it succeeds.
  */
 final class RingSteps {
   /** Generous, because seven processes may share two busy cores. */
   static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+  /** Has ten times the default step limit, because each unknown outcome widens the search. */
+  static final HistoryChecker CHECKER = new HistoryChecker(200_000_000, 16, Duration.ofSeconds(10));
 
   private final long startNanos = System.nanoTime();
 

@@ -244,6 +244,11 @@ public final class ServerProcess implements AutoCloseable {
                 .anyMatch(row -> row.startsWith(instance + " ") && row.contains("SERVING")));
   }
 
+  /** Waits until no health check fails or warns. Some warnings outlast their cause by a minute. */
+  void awaitHealthy() throws Exception {
+    awaitOutput("health:check", "(?s)\\A0\n(?!.*WARN)");
+  }
+
   private List<String> script() {
     return List.of(
         Path.of(System.getProperty("stillpoint.root"), "bin", "stillpoint").toString(),
