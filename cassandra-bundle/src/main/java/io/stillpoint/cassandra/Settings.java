@@ -15,6 +15,7 @@ import io.stillpoint.support.config.SettingValues;
 import io.stillpoint.support.config.SettingsSchema;
 import io.stillpoint.support.config.SlotsSetting;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * The validated settings of one instance.
@@ -135,6 +136,11 @@ public record Settings(
   @Override
   public int permits() {
     return 0;
+  }
+
+  @Override
+  public List<String> databaseHosts() {
+    return address.hosts();
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.stillpoint.support.config.SettingValues;
 import io.stillpoint.support.config.SettingsSchema;
 import io.stillpoint.support.config.SlotsSetting;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * The validated settings of one instance.
@@ -120,6 +121,11 @@ public record Settings(
   @Override
   public boolean purgesDeletedEntries() {
     return true;
+  }
+
+  @Override
+  public List<String> databaseHosts() {
+    return List.of(address.hosts().split(",", -1));
   }
 
   @Override

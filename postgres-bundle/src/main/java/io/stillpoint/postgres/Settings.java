@@ -356,6 +356,11 @@ public record Settings(
   }
 
   @Override
+  public List<String> databaseHosts() {
+    return address.hosts().stream().map(Address.Host::toString).toList();
+  }
+
+  @Override
   public String location() {
     return catalog == null
         ? address.location()

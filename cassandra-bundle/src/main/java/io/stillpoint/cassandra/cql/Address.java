@@ -48,6 +48,13 @@ public record Address(
         .toList();
   }
 
+  /** Returns each contact point as {@code HOST:PORT}, without resolving it. */
+  public List<String> hosts() {
+    return parse(contactPoints).stream()
+        .map(point -> point.getHostString() + ":" + point.getPort())
+        .toList();
+  }
+
   private static List<InetSocketAddress> parse(String contactPoints) {
     List<InetSocketAddress> points = new ArrayList<>();
     for (String point : contactPoints.split(",", -1)) {

@@ -80,7 +80,12 @@ public record Address(
 
   /** Names the database and its hosts, for messages. */
   public String location() {
-    return "MongoDB database '" + database + "' at " + uri.replaceFirst(".*?://([^/?]*).*", "$1");
+    return "MongoDB database '" + database + "' at " + hosts();
+  }
+
+  /** Returns the URI's hosts as they are written, separated by commas. */
+  public String hosts() {
+    return uri.replaceFirst(".*?://([^/?]*).*", "$1");
   }
 
   /** Reads the password and the certificates, and returns the driver's settings. */

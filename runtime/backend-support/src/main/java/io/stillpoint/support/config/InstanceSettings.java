@@ -2,7 +2,9 @@ package io.stillpoint.support.config;
 
 import io.stillpoint.api.backend.BackendProperties;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 
 /**
  * The settings that database backends have in common. A backend's settings record implements it.
@@ -14,6 +16,9 @@ public interface InstanceSettings {
    * writes. The server reports when its disk is full or read-only.
    */
   String PATH_PROPERTY = "stillpoint.path";
+
+  /** The service property for {@link #databaseHosts}: sorted, and separated by commas. */
+  String DATABASE_HOSTS = "stillpoint.databaseHosts";
 
   /** The Boolean service property for {@link #purgesDeletedEntries}. */
   String PURGES_DELETED_ENTRIES = "stillpoint.purgesDeletedEntries";
@@ -42,6 +47,14 @@ public interface InstanceSettings {
   /** Describes where the data is stored, for messages. Must not contain secrets. */
   String location();
 
+  /**
+   * Returns the hosts of the database with their ports, in any order, or none if it is local.
+   * Instances of a backend that have the same hosts raise one alert for an outage.
+   */
+  default List<String> databaseHosts() {
+    return List.of();
+  }
+
   /** Returns whether committed data survives the process. */
   default boolean durable() {
     return true;
@@ -68,6 +81,8 @@ public interface InstanceSettings {
         durable(),
         PURGES_DELETED_ENTRIES,
         purgesDeletedEntries(),
+        DATABASE_HOSTS,
+        String.join(",", new TreeSet<>(databaseHosts())),
         BackendProperties.CONTROL_PLANE_DELAY,
         controlPlaneDelay().toMillis());
   }

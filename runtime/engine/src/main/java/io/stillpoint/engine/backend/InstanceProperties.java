@@ -21,6 +21,7 @@ import org.osgi.framework.Constants;
  * @param configuration the PID of the instance's configuration; empty if undeclared
  * @param reason why the instance is not serving; may be empty
  * @param location the database, as the backend describes it; empty if it does not
+ * @param databaseHosts see {@link InstanceSettings#DATABASE_HOSTS}; empty if undeclared
  * @param concurrency the maximum number of concurrent calls; at least 1
  */
 public record InstanceProperties(
@@ -30,6 +31,7 @@ public record InstanceProperties(
     long bundleId,
     String configuration,
     String location,
+    String databaseHosts,
     InstanceStatus status,
     Optional<String> reason,
     Optional<Objection> objection,
@@ -78,6 +80,7 @@ public record InstanceProperties(
         number(properties, Constants.SERVICE_BUNDLEID, -1),
         text(properties, Constants.SERVICE_PID, ""),
         text(properties, BackendProperties.LOCATION, ""),
+        text(properties, InstanceSettings.DATABASE_HOSTS, ""),
         choice(properties, BackendProperties.STATUS, InstanceStatus.SERVING),
         Optional.of(text(properties, BackendProperties.STATUS_REASON, ""))
             .filter(declared -> !declared.isEmpty()),

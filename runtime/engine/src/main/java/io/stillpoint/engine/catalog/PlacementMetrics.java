@@ -10,8 +10,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -24,7 +22,7 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(service = MetricSource.class)
 public final class PlacementMetrics implements MetricSource {
-  private static final Pattern HOSTS_AND_PORTS = Pattern.compile("[^\\s/]+:\\d+");
+  private record DatabaseServer(String backend, String hosts) {}
 
   private final BackendDirectory backends;
   private final Metadata metadata;
@@ -63,23 +61,24 @@ public final class PlacementMetrics implements MetricSource {
   }
 
   /**
-   * Points each instance to the first one at its address. The home comes first, then the others by
-   * name.
+   * Points each instance to the first one on its database server. The home comes first, then the
+   * others by name.
    */
   private List<Metric> colocations() {
     String home = metadata.home();
     Comparator<InstanceState> homeFirst =
         Comparator.comparing(instance -> !instance.name().equals(home));
-    Map<String, String> firstByAddress = new HashMap<>();
+    Map<DatabaseServer, String> firstByServer = new HashMap<>();
     List<Metric> metrics = new ArrayList<>();
     for (InstanceState instance :
         backends.instances().stream()
             .sorted(homeFirst.thenComparing(InstanceState::name))
             .toList()) {
-      Matcher address = HOSTS_AND_PORTS.matcher(instance.properties().location());
-      String first =
-          address.find() ? firstByAddress.putIfAbsent(address.group(), instance.name()) : null;
-      if (first != null && !first.equals(instance.name())) {
+      var server =
+          new DatabaseServer(
+              instance.properties().backend(), instance.properties().databaseHosts());
+      String first = firstByServer.computeIfAbsent(server, absent -> instance.name());
+      if (!server.hosts().isEmpty() && !first.equals(instance.name())) {
         metrics.add(
             new Metric(
                 "backend_colocated",
