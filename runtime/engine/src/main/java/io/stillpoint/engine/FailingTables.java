@@ -105,9 +105,7 @@ final class FailingTables {
     if (!matters || tables.isEmpty()) {
       return;
     }
-    Kind kind =
-        new Kind(
-            account, tables.stream().map(TableRef::name).distinct().sorted().toList(), operation);
+    Kind kind = new Kind(account, namesOf(tables), operation);
     if (error == null) {
       episodes.computeIfPresent(kind, (key, episode) -> episode.withSuccess());
     } else if (!isOnHealthyInstances(kind)) {
@@ -122,6 +120,13 @@ final class FailingTables {
                   ? new Episode(now, now, 1, 0, false, cause)
                   : episode.withFailure(now, cause));
     }
+  }
+
+  /** While any table is failing, every request comes here, so the usual case avoids a stream. */
+  private static List<String> namesOf(List<TableRef> tables) {
+    return tables.size() == 1
+        ? List.of(tables.get(0).name())
+        : tables.stream().map(TableRef::name).distinct().sorted().toList();
   }
 
   private static boolean isServerError(ServiceException error) {
