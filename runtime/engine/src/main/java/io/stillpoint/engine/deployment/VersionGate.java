@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -45,14 +47,19 @@ public final class VersionGate {
   private final InstanceProbes probes;
   private final LocalState state;
 
-  /** The result of the running version, for each instance that is about to be updated. */
-  private final Map<String, CompatibilityResult> baselines = new ConcurrentHashMap<>();
+  private final Map<String, Results> byInstance = new ConcurrentHashMap<>();
 
-  /** The latest version of each instance, if its operations were tested without a failure. */
-  private final Map<String, Tested> tested = new ConcurrentHashMap<>();
+  /** What the check has shown for one instance. */
+  private static final class Results {
+    /** The result of the running version, while the instance is about to be updated. */
+    volatile @Nullable CompatibilityResult baseline;
 
-  /** The last failure for which each instance was rejected. */
-  private final Map<String, CompatibilityResult> failures = new ConcurrentHashMap<>();
+    /** The latest version, if its operations were tested without a failure. */
+    final AtomicReference<@Nullable Tested> tested = new AtomicReference<>();
+
+    /** The last failure for which the instance was rejected. */
+    volatile @Nullable CompatibilityResult failure;
+  }
 
   private record Tested(
       String version,
@@ -87,30 +94,34 @@ public final class VersionGate {
 
   /** Notes how the running version has fared, which shows whether the database accepts writes. */
   void expectUpdate(String instance, CompatibilityResult baseline) {
-    baselines.put(instance, baseline);
+    resultsOf(instance).baseline = baseline;
   }
 
   /** Returns what the check has shown since the instance's version was replaced. Does not block. */
   CompatibilityResult resultOfUpdate(String instance) {
-    CompatibilityResult failure = failures.get(instance);
+    CompatibilityResult failure = resultsOf(instance).failure;
     if (failure != null
         && admission.awaitsRecovery(instance, InstanceAdmission.Obstacle.INCOMPATIBLE_VERSION)) {
       return failure;
     }
-    Tested last = tested.get(instance);
+    Tested last = resultsOf(instance).tested.get();
     return last == null ? CompatibilityResult.passed() : last.resultSoFar();
   }
 
   /** Lets a version serve without the check, on an operator's word. */
   void accept(String instance, String version) {
     lastVersion(instance).set(Optional.of(version));
-    tested.remove(instance);
+    resultsOf(instance).tested.set(null);
     admission.reconsider(instance);
   }
 
   /** Begins one attempt to admit an instance. */
   Attempt begin(Lease<StorageEngine> lease) {
     return new Attempt(lease);
+  }
+
+  private Results resultsOf(String instance) {
+    return byInstance.computeIfAbsent(instance, first -> new Results());
   }
 
   private LocalState.Section<Optional<String>> lastVersion(String instance) {
@@ -124,6 +135,7 @@ public final class VersionGate {
   final class Attempt {
     private final Lease<StorageEngine> lease;
     private final String name;
+    private final Results results;
     private final Optional<String> version;
     private final Novelty novelty;
     private final boolean previousPassed;
@@ -133,18 +145,18 @@ public final class VersionGate {
     private Attempt(Lease<StorageEngine> lease) {
       this.lease = lease;
       name = lease.properties().name();
+      results = resultsOf(name);
       version = versions.fingerprint(lease.properties());
       Optional<String> last = lastVersion(name).get();
       if (version.isEmpty() || version.equals(last)) {
         novelty = Novelty.SAME;
       } else {
-        novelty =
-            last.isEmpty() && !baselines.containsKey(name) ? Novelty.FIRST : Novelty.SUCCESSOR;
+        novelty = last.isEmpty() && results.baseline == null ? Novelty.FIRST : Novelty.SUCCESSOR;
       }
-      previousPassed = baselines.get(name) instanceof CompatibilityResult.Passed;
+      previousPassed = results.baseline instanceof CompatibilityResult.Passed;
       check = probes.newCheck(lease, previousPassed, deadline);
-      tested.computeIfPresent(
-          name, (key, old) -> version.equals(Optional.of(old.version())) ? old : null);
+      results.tested.updateAndGet(
+          old -> old != null && version.equals(Optional.of(old.version())) ? old : null);
     }
 
     /**
@@ -168,10 +180,10 @@ public final class VersionGate {
      */
     Optional<Verdict> testOperations() {
       // An instance whose timeline is in doubt makes an attempt every second.
-      if (novelty != Novelty.SUCCESSOR || tested.containsKey(name)) {
+      if (novelty != Novelty.SUCCESSOR || results.tested.get() != null) {
         return Optional.empty();
       }
-      boolean requestsWait = baselines.containsKey(name);
+      boolean requestsWait = results.baseline != null;
       Deadline catalogWait = requestsWait ? Deadline.after(CATALOG_WAIT) : deadline;
       CompletableFuture<CompatibilityResult> catalog =
           probes
@@ -191,7 +203,7 @@ public final class VersionGate {
                     "no earlier version has written a probe table."));
       }
       Tested outcome = new Tested(version.orElseThrow(), result, catalog);
-      tested.put(name, outcome);
+      results.tested.set(outcome);
       var unused = catalog.thenRun(() -> outcome.resultSoFar().problem(name).ifPresent(LOG::warn));
       return Optional.empty();
     }
@@ -211,12 +223,12 @@ public final class VersionGate {
       if (novelty != Novelty.SAME) {
         rememberOncePassed();
       }
-      baselines.remove(name);
+      results.baseline = null;
       return Optional.empty();
     }
 
     private void rememberOncePassed() {
-      Tested outcome = tested.get(name);
+      Tested outcome = results.tested.get();
       if (outcome == null) {
         lastVersion(name).setWithoutSync(version);
         return;
@@ -226,7 +238,7 @@ public final class VersionGate {
               .catalog()
               .thenRun(
                   () -> {
-                    if (outcome.equals(tested.get(name))
+                    if (outcome.equals(results.tested.get())
                         && outcome.resultSoFar() instanceof CompatibilityResult.Passed) {
                       lastVersion(name).setWithoutSync(version);
                     }
@@ -237,7 +249,7 @@ public final class VersionGate {
     private Optional<Verdict> stopUnlessPassed(CompatibilityResult result) {
       Optional<String> problem = result.problem(name);
       if (result instanceof CompatibilityResult.Failed) {
-        failures.put(name, result);
+        results.failure = result;
         admission.rejectUntilRecovered(
             lease, InstanceAdmission.Obstacle.INCOMPATIBLE_VERSION, problem.orElseThrow());
       }
