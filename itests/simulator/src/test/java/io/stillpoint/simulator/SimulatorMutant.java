@@ -63,7 +63,7 @@ enum SimulatorMutant {
       new Mutant.Edit("changelog/stream/StreamReader.java", "&& !caughtUp &&", "&& false &&"),
       new Mutant.Edit("migration/MigrationWorker.java", "!draining.trustsStream()", "false")),
 
-  /** A migration's copy is exported before it has all items. */
+  /** A migration's copy is exported before it has all items: the edit negates {@code complete}. */
   INCOMPLETE_COPY(
       new Mutant.Edit(
           "migration/SourceOptions.java", "normalize().toString(),", "normalize().toString(), !")),

@@ -112,7 +112,7 @@ public final class CallExecutor implements Executor, AutoCloseable {
     inFlight.stream().filter(call -> call.deadline().hasPassed()).forEach(Call::expire);
   }
 
-  /** Returns the number of calls that the database has not completed. */
+  /** Returns how many calls have failed transiently or with an unknown outcome. */
   long failures() {
     return failures.sum();
   }

@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Names the transactions that may be why calls fail (HA-3). MongoDB does not say with which one a
- * write has conflicted, nor what an idle one has written. The check therefore runs only after a
- * failure, and lists every old transaction with write locks. One thread polls, and any may read the
- * warnings.
+ * Names the transactions that may be why calls fail (HA-3). MongoDB says neither which transaction
+ * a write has conflicted with, nor what an idle transaction has written. The check therefore runs
+ * only after a failure, and lists every old transaction with write locks. One thread polls, and any
+ * may read the warnings.
  */
 final class OpenTransactionsCheck {
   private static final Logger LOG = LoggerFactory.getLogger(OpenTransactionsCheck.class);
@@ -28,8 +28,8 @@ final class OpenTransactionsCheck {
   private static final Duration WATCH_TIME = Duration.ofMinutes(1);
 
   /**
-   * Selects those older than a request's five seconds, without their commands, which can contain
-   * secrets.
+   * Selects the transactions that are older than a request's five seconds, without their commands,
+   * which can contain secrets.
    */
   private static final BsonArray OLD_WRITERS =
       BsonArray.parse(

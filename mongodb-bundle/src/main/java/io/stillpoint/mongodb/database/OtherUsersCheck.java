@@ -15,8 +15,9 @@ import org.slf4j.LoggerFactory;
  * Warns if a server that falls silent could block its items for over 15 seconds (HA-1).
  *
  * <p>The {@link TransactionReaper} cannot end the transactions of another MongoDB user, so only a
- * server parameter limits those. Nor may an ordinary user list them. Each server therefore keeps
- * noting its user in the catalog. One thread polls, and any may read the warning.
+ * server parameter limits those. An ordinary user cannot even list another user's sessions, so each
+ * server regularly notes its own user in the catalog. One thread polls, and any may read the
+ * warning.
  */
 final class OtherUsersCheck {
   private static final Logger LOG = LoggerFactory.getLogger(OtherUsersCheck.class);

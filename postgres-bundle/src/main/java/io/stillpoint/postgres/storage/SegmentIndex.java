@@ -41,7 +41,7 @@ record SegmentIndex(Relation relation) {
     session.leaseBetweenTransactions();
     String lock = "SELECT pg_try_advisory_lock(" + LOCK_CLASS + ", to_regclass(?)::oid::integer)";
     if (session.isTrue(lock, relation.name()) && !isComplete(session)) {
-      // A limit that suits the role's requests would fail every build of a large table.
+      // A concurrent build waits for older transactions, which can outlast the usual limit.
       session.execute("SET lock_timeout = 0");
       // An interrupted build leaves an invalid index.
       session.execute("DROP INDEX CONCURRENTLY IF EXISTS " + name());

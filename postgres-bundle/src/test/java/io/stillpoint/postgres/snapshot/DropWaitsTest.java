@@ -231,13 +231,13 @@ class DropWaitsTest {
   }
 
   @Test
-  void defersDropAfterStatementTimeout() throws Exception {
+  void defersDropAfterCancellation() throws Exception {
     StoredTable table = fixture.create("Cities");
-    // Sessions override the setting, but pg_cancel_backend causes the same error.
+    // The trigger raises the error that pg_cancel_backend causes.
     fixture.execute(
         "CREATE FUNCTION cancel() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN RAISE query_canceled; END'");
     fixture.execute("CREATE EVENT TRIGGER cancel ON sql_drop EXECUTE FUNCTION cancel()");
-    assertDeferred(table, "[DROP-2/statement-timeout] a statement timeout defers the delete");
+    assertDeferred(table, "[DROP-2/canceled-drop] a canceled DROP defers the delete");
     fixture.execute("DROP EVENT TRIGGER cancel");
     drops.awaitDeleted(
         table.id(), TIMEOUT, "[DROP-2/dropped] the table is dropped once the lock is released");

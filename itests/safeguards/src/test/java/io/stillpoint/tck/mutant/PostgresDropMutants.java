@@ -131,8 +131,8 @@ final class PostgresDropMutants {
             .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
                 "statement timeout (57014) fails the delete",
-                WAITS + "defersDropAfterStatementTimeout",
-                "DROP-2/statement-timeout")
+                WAITS + "defersDropAfterCancellation",
+                "DROP-2/canceled-drop")
             .edit(
                 "database/SqlErrors.java",
                 "DEADLOCK.equals(state(e)) || QUERY_CANCELED.equals(state(e));",

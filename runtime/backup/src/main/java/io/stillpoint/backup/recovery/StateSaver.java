@@ -50,9 +50,7 @@ public final class StateSaver {
   /** How often an unchanged state is saved, so that its time shows when the deployment was lost. */
   private static final Duration HEARTBEAT = Duration.ofMinutes(1);
 
-  /**
-   * A pass that takes longer waits for the store, since calls to databases have shorter deadlines.
-   */
+  /** A longer pass must be waiting for the store, because calls to databases end sooner. */
   private static final Duration MAX_PASS = Duration.ofMinutes(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(StateSaver.class);

@@ -33,7 +33,7 @@ final class TableReloadLoop<H, T> {
   private @Nullable Supplier<H> loader;
 
   private @Nullable T result;
-  private Span phase = Span.NONE;
+  private Span span = Span.NONE;
 
   /**
    * Creates a loop.
@@ -59,13 +59,13 @@ final class TableReloadLoop<H, T> {
    */
   CompletionStage<T> run(@Nullable H cached, Supplier<H> open) {
     loader = cached == null ? open : null;
-    phase = timer.begin(Phase.DATABASE);
+    span = timer.begin(Phase.DATABASE);
     return Stages.loop(
             () ->
                 loader == null
                     ? attempt(requireNonNull(cached))
                     : Stages.offload(workers, loader).thenCompose(this::attempt))
-        .whenComplete((done, failure) -> phase.end())
+        .whenComplete((done, failure) -> span.end())
         .thenApply(done -> result);
   }
 
@@ -84,8 +84,8 @@ final class TableReloadLoop<H, T> {
               }
               // A validation error is only checked against the latest definition.
               if (!(failure instanceof ServiceException)) {
-                phase.end();
-                phase = timer.begin(Phase.RETRY);
+                span.end();
+                span = timer.begin(Phase.RETRY);
               }
               loader = () -> reload.apply(handles, failure);
               return true;

@@ -35,7 +35,7 @@ final class PendingWrite {
   final CompletableFuture<List<WriteResult>> result = new CompletableFuture<>();
 
   private final RequestTimer timer;
-  private Span phase;
+  private Span span;
 
   PendingWrite(
       StorageEngine storage,
@@ -44,7 +44,7 @@ final class PendingWrite {
       Deadline deadline,
       RequestTimer timer) {
     this.timer = timer;
-    phase = timer.begin(Phase.QUEUE);
+    span = timer.begin(Phase.QUEUE);
     this.storage = storage;
     this.writes = writes;
     this.token = token;
@@ -60,12 +60,12 @@ final class PendingWrite {
 
   /** Ends the wait in the queue, or the last retry, for the request's timer. */
   void endPhase() {
-    phase.end();
+    span.end();
   }
 
   void beginRetry() {
-    phase.end();
-    phase = timer.begin(Phase.RETRY);
+    span.end();
+    span = timer.begin(Phase.RETRY);
   }
 
   /** Returns whether a later write to the same key can be committed together with this one. */

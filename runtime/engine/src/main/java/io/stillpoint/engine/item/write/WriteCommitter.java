@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WriteCommitter {
   private final KeyQueues queues = new KeyQueues();
-  private final ExpiryTimer timer = new ExpiryTimer(this::failExpired);
+  private final ExpiryTimer expiry = new ExpiryTimer(this::failExpired);
   private final MemoryBudget budget = MemoryBudget.forWrites();
   private final Executor workers;
   private final RequestTimers timers;
@@ -64,7 +64,7 @@ public final class WriteCommitter {
     if (queues.add(write)) {
       run(new CombinedWrite(write));
     } else {
-      timer.arm();
+      expiry.arm();
     }
     return write.result;
   }

@@ -32,7 +32,7 @@ final class ItemReplacer {
   private final TableDefinition table;
   private final Map<EntryKey, @Nullable Entry> items;
 
-  /** The items of the next batch, which the following fields describe too. */
+  /** The items of the next batch. The fields below hold its changes, its ID and its size. */
   private final List<EntryKey> buffered = new ArrayList<>();
 
   private final Map<ReadKey, Change> changes = new LinkedHashMap<>();
