@@ -140,10 +140,14 @@ abstract class OneDatabaseScenario {
       for (int doublings = 0; !tryToOverlapJobs(server, sdk); doublings++) {
         assertTrue(doublings < MAX_DOUBLINGS, "the restore or the backfill always ended too soon");
         awaitRestoreAndBackfill(sdk);
-        sdk.deleteTable(request -> request.tableName(RESTORED));
-        steps.retryUntil(
-            "the restored table is gone", () -> !sdk.listTables().tableNames().contains(RESTORED));
-        OnlineIndex.drop(server, table, INDEX);
+        steps.ensure(
+            "the restored table is gone",
+            () -> !hasRestoredTable(sdk),
+            () -> sdk.deleteTable(request -> request.tableName(RESTORED)));
+        steps.ensure(
+            "the index is gone",
+            () -> indexStatus(sdk) == null,
+            () -> OnlineIndex.drop(server, table, INDEX));
         preload(sdk, preloadedItems);
       }
     }
@@ -152,9 +156,19 @@ abstract class OneDatabaseScenario {
 
   /** The server that receives a request normally claims its job, but the other one may. */
   private boolean tryToOverlapJobs(ServerProcess server, DynamoDbClient sdk) throws Exception {
-    sdk.restoreTableToPointInTime(
-        r -> r.sourceTableName(TABLE).targetTableName(RESTORED).useLatestRestorableTime(true));
-    OnlineIndex.add(server, table, INDEX);
+    steps.ensure(
+        "the restore has begun",
+        () -> hasRestoredTable(sdk),
+        () ->
+            sdk.restoreTableToPointInTime(
+                r ->
+                    r.sourceTableName(TABLE)
+                        .targetTableName(RESTORED)
+                        .useLatestRestorableTime(true)));
+    steps.ensure(
+        "the index is added",
+        () -> indexStatus(sdk) != null,
+        () -> OnlineIndex.add(server, table, INDEX));
     steps.retryUntil("the backfill has begun", () -> isBackfilling(sdk) || isIndexActive(sdk));
     return steps.retry("both tables are described", () -> !isRestored(sdk) && isBackfilling(sdk));
   }
@@ -165,7 +179,15 @@ abstract class OneDatabaseScenario {
   }
 
   private static boolean isIndexActive(DynamoDbClient sdk) {
-    return OnlineIndex.status(describe(sdk, TABLE), INDEX) == IndexStatus.ACTIVE;
+    return indexStatus(sdk) == IndexStatus.ACTIVE;
+  }
+
+  private static IndexStatus indexStatus(DynamoDbClient sdk) {
+    return OnlineIndex.status(describe(sdk, TABLE), INDEX);
+  }
+
+  private static boolean hasRestoredTable(DynamoDbClient sdk) {
+    return sdk.listTables().tableNames().contains(RESTORED);
   }
 
   private static boolean isRestored(DynamoDbClient sdk) {

@@ -257,6 +257,23 @@ final class RingSteps {
         });
   }
 
+  /** Repeats a request until its effect shows. A request that has failed may still take effect. */
+  void ensure(String state, Callable<Boolean> isReached, Request request) throws Exception {
+    retryUntil(
+        state,
+        () -> {
+          if (isReached.call()) {
+            return true;
+          }
+          request.send();
+          return false;
+        });
+  }
+
+  interface Request {
+    void send() throws Exception;
+  }
+
   /** Repeats a step until it succeeds, and returns its result. */
   <T> T retry(String state, Callable<T> step) throws Exception {
     AtomicReference<T> result = new AtomicReference<>();
