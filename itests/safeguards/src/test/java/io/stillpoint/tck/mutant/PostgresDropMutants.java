@@ -130,7 +130,7 @@ final class PostgresDropMutants {
                 "private static final String DEADLOCK = \"40P99\";")
             .edit("catalog/RelationDrops.java", "      return Result.FAILED;", "      throw e;"),
         Mutant.ofPostgres(
-                "statement timeout (57014) fails the delete",
+                "cancellation (57014) fails the delete",
                 WAITS + "defersDropAfterCancellation",
                 "DROP-2/canceled-drop")
             .edit(
