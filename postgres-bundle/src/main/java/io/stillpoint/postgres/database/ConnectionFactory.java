@@ -106,7 +106,9 @@ final class ConnectionFactory implements DataSource {
 
   ConnectionFactory(String instance, Address address, PrimaryMark mark) {
     this.address = address;
-    application = "stillpoint " + instance;
+    // Servers find and end each other's sessions by this name, and other deployments may share the
+    // database. The schema comes first, because PostgreSQL keeps only 63 bytes.
+    application = "stillpoint " + address.schema() + "/" + instance;
     primaries =
         new PrimaryFinder(
             instance, address, mark, host -> logIn(List.of(host), PreferQueryMode.SIMPLE));

@@ -4,7 +4,8 @@ import java.time.Duration;
 
 /**
  * How long a session keeps its locks and its snapshot after its server has fallen silent (HA-1).
- * TCP keepalives cannot tell, because a proxy or the kernel of a frozen server still answers them.
+ * TCP keepalives alone cannot tell, because a proxy or the kernel of a frozen server still answers
+ * them.
  *
  * <p>Every session starts with {@link #settings}, so PostgreSQL ends it when the lease expires.
  * {@link LeaseRenewer} keeps the sessions of a live server open, and {@link StalledSessions} ends
@@ -21,6 +22,9 @@ public record SessionLease(Duration duration) {
         "; ",
         "SET idle_in_transaction_session_timeout = " + duration.toMillis(),
         "SET idle_session_timeout = " + duration.toMillis(),
+        // Probes find a lost machine even where no other server may end its sessions.
+        "SET tcp_keepalives_idle = " + Math.max(1, duration.toSeconds() / 2),
+        "SET tcp_keepalives_interval = 1",
         "SET tcp_user_timeout = " + duration.toMillis(),
         "SET lock_timeout = " + lockWait().toMillis());
   }

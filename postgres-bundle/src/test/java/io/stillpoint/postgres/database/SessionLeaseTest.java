@@ -93,6 +93,37 @@ class SessionLeaseTest {
     }
   }
 
+  /** Both deployments have the same name for their instance, but not the same lease. */
+  @Test
+  void leavesSessionsOfAnotherSchemaAlone() throws Exception {
+    Address staging =
+        new Address(
+            "localhost",
+            TestServer.port(),
+            name,
+            "plain",
+            SecretReference.NONE,
+            "staging",
+            "disable",
+            "");
+    Connection neighbor = connect(staging.withSessionLease(Duration.ofHours(1)));
+    neighbor.setAutoCommit(false);
+    Sql.queryText(neighbor, "SELECT 1");
+    lockWithoutTimers();
+    try (Database survivor = open(address)) {
+      await(() -> survivor.checkOutage() == null && heldLocks() == 0, "its own session is ended");
+    }
+    assertEquals("1", Sql.queryText(neighbor, "SELECT 1"));
+  }
+
+  /** Linux applies {@code tcp_user_timeout} to a quiet connection only once it has sent a probe. */
+  @Test
+  void postgresProbesForLostMachineWithinTheLease() throws Exception {
+    Connection session = connect(address);
+    assertEquals("2", Sql.queryText(session, "SHOW tcp_keepalives_idle"));
+    assertEquals("1", Sql.queryText(session, "SHOW tcp_keepalives_interval"));
+  }
+
   @Test
   void liveServerKeepsItsCursorAndMembership() throws Exception {
     try (Database live = open(address);
