@@ -1,7 +1,7 @@
 {{- $name := include "stillpoint.name" . }}
 {{- $scheme := include "stillpoint.scheme" . | upper }}
 {{- $database := .Values.database }}
-{{- if regexMatch "://[^/@]*:[^/@]*@|[?&]password=" $database.url }}
+{{- if regexReplaceAll "=(file|env):" $database.url "" | regexMatch "(?i)://[^@]*:.*@|(pass|pwd|secret)\\w*=" }}
 {{- fail "database.url must not contain the password. Put it in the Secret." }}
 {{- end -}}
 apiVersion: apps/v1

@@ -158,6 +158,8 @@ class HelmChartIT {
     "drainSeconds=-1, drainSeconds",
     "database.url=, Set database.url",
     "database.url=postgres://app:secret@db/tables, must not contain the password",
+    "database.url=postgres://app:se/cret@db/tables, must not contain the password",
+    "database.url=postgres://app@db/tables?catalogPassword=secret, must not contain the password",
     "'backup.s3.url=s3://bucket,backup.existingClaim=claim', only one of",
     "podSecurityContext.runAsUsr=1, runAsUsr"
   })
