@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.deployment.MoveMarker.State;
+import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
@@ -35,6 +36,9 @@ public final class HomeLocator {
   /** How long a call waits for a move before it treats the store as unavailable. */
   private static final Duration WAIT = Duration.ofSeconds(2);
 
+  /** Longer than the time between heartbeats, and shorter than a database's default lease. */
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
+
   private static final Duration ADOPTION_TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_HOPS = 16;
 
@@ -47,6 +51,9 @@ public final class HomeLocator {
 
   /** Whether the store may have a marker, so that it must be located before its next use. */
   private volatile boolean inDoubt;
+
+  /** If this passes before the next lease, the server has been paused. */
+  private volatile Countdown nextLeaseDue;
 
   /** Where the markers last led nowhere, or null. */
   private volatile @Nullable DeadEnd deadEnd;
@@ -69,6 +76,7 @@ public final class HomeLocator {
     this.backends = backends;
     this.home = home;
     this.databases = databases;
+    nextLeaseDue = backends.clock().after(MAX_PAUSE);
     verifies = folder.path() != null;
     if (verifies) {
       backends.services().addListener(this::onInstanceChanged);
@@ -84,6 +92,7 @@ public final class HomeLocator {
 
   /** Leases the store to the calling thread, which must also close the lease. */
   Lease<CoordinationStore> lease() {
+    lookForMarkerAfterPause();
     if (inDoubt) {
       leaseVerified().close();
       exclusively(WAIT, () -> inDoubt ? locate(home.get(), Deadline.after(WAIT)) : "");
@@ -99,6 +108,20 @@ public final class HomeLocator {
       lock.readLock().unlock();
       throw e;
     }
+  }
+
+  /**
+   * A database stops counting a paused server, so another one can move the store meanwhile. The
+   * backend then reconnects without reporting an outage.
+   */
+  private void lookForMarkerAfterPause() {
+    Countdown next = backends.clock().after(MAX_PAUSE);
+    if (verifies && !inDoubt && nextLeaseDue.hasPassed() && backends.isShared(home.get())) {
+      try (Lease<CoordinationStore> store = leaseVerified()) {
+        MoveMarker.read(store.service(), Deadline.after(WAIT)).ifPresent(marker -> doubt());
+      }
+    }
+    nextLeaseDue = next;
   }
 
   /** Follows a change of {@code home=} on a running server, which has no data yet. */

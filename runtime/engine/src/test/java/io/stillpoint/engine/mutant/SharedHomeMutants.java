@@ -75,6 +75,7 @@ final class SharedHomeMutants {
                 MOVE + "serverThatWasCutOffFollowsMove",
                 "COORD-11/home")
             .edit("deployment/HomeLocator.java", "doubt();", "")
+            .edit("deployment/HomeLocator.java", "lookForMarkerAfterPause();", "")
             .edit("deployment/InstanceVerifier.java", "homeLocator.doubt()", "{}"),
         Mutant.ofEngine(
                 "commits a move although another server uses the store",

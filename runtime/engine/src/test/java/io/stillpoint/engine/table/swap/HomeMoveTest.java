@@ -180,6 +180,22 @@ class HomeMoveTest {
     assertHome("right", other);
   }
 
+  /** Its lease has expired, so the move overlooks it, but its backend reports no outage. */
+  @Test
+  @Tag("HA-1")
+  void serverThatWasPausedFollowsMoveBeforeItsNextCall() {
+    SwapServer server = startWithTable();
+    SwapServer paused = start("b", "local").awaitServing();
+    move(server, "right", step -> {});
+    paused.clock.advance(Duration.ofSeconds(6));
+    try (var store = paused.deployment.metadata.lease()) {
+      assertEquals("right", store.properties().name());
+    } catch (ServiceException e) {
+      // Another of its threads is following the move.
+      assertEquals(503, e.type().status());
+    }
+  }
+
   @Test
   void serverThatStartsAbortsMove() {
     SwapServer server = startWithTable();
