@@ -3,7 +3,7 @@
 image:
   # Required. No image is published, so push your own build.
   repository: ""
-  # Defaults to the chart's appVersion.
+  # Defaults to the chart's appVersion. Quote a tag that is a number, or use --set-string.
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
@@ -21,6 +21,9 @@ database:
   secretName: ""
   # Empty for a database without a password.
   passwordKey: db-password
+  # For PostgreSQL logins that rotate: the key with the login's name, in the password's Secret. Name its file in the URL:
+  # postgres://db/tables?user=file:/etc/stillpoint/database/user
+  userKey: ""
   # A Secret whose ca.crt is mounted as /etc/stillpoint/database-ca/ca.crt. Name that file in the URL.
   caSecretName: ""
 
@@ -36,7 +39,7 @@ backup:
     # s3://BUCKET/PREFIX
     url: ""
     region: us-east-1
-    # For servers other than Amazon S3.
+    # For servers other than Amazon S3, such as https://minio:9000.
     endpoint: ""
     # Its secret is the key backup-secret-key of the Secret. If empty, the service account's web identity is used.
     accessKeyId: ""
@@ -45,8 +48,9 @@ backup:
   # Encrypts the store with the key backup-key of the Secret.
   encrypt: true
   schedule:
-    # Empty for no schedule.
+    # Such as 30m, 6h or 1d. Empty for no schedule.
     every: 1d
+    # In UTC.
     at: "02:30"
     keep: 14
 
@@ -71,6 +75,7 @@ monitoring:
   serviceMonitor:
     enabled: false
     labels: {}
+    # From 10s to 60s, which the rules rely on.
     interval: 30s
     # The key of the TLS Secret that holds the CA's certificate. Empty for a public CA.
     caKey: ca.crt

@@ -3,6 +3,12 @@
 {{- $database := .Values.database }}
 {{- if regexReplaceAll "=(file|env):" $database.url "" | regexMatch "(?i)://[^@]*:.*@|(pass|pwd|secret)\\w*=" }}
 {{- fail "database.url must not contain the password. Put it in the Secret." }}
+{{- end }}
+{{- if and $database.userKey (not (and $database.passwordKey (contains "user=file:/etc/stillpoint/database/user" $database.url))) }}
+{{- fail "database.userKey needs database.passwordKey, and user=file:/etc/stillpoint/database/user as a parameter of database.url in place of USER@." }}
+{{- end }}
+{{- if and $database.caSecretName (not (contains "database-ca" (print $database.url .Values.config .Values.extraEnv))) }}
+{{- fail "database.caSecretName has no effect until database.url names its file. For PostgreSQL, add ?sslMode=verify-full&sslRootCertificate=/etc/stillpoint/database-ca/ca.crt." }}
 {{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -115,7 +121,11 @@ spec:
           secret:
             secretName: {{ $database.secretName | default .Values.secretName | quote }}
             defaultMode: 0440
-            items: [{key: {{ quote $database.passwordKey }}, path: password}]
+            items:
+              - {key: {{ quote $database.passwordKey }}, path: password}
+              {{- with $database.userKey }}
+              - {key: {{ quote . }}, path: user}
+              {{- end }}
         {{- end }}
         {{- with $database.caSecretName }}
         - name: database-ca

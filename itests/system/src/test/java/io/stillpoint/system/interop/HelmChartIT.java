@@ -80,7 +80,8 @@ class HelmChartIT {
     defineResource("ServiceMonitor", "servicemonitors");
     defineResource("PrometheusRule", "prometheusrules");
     createSecret("stillpoint-tls", Map.of("tls.crt", pem.certificate(), "tls.key", pem.key()));
-    Map<String, String> keys = new HashMap<>(Map.of("access-key-id", "admin"));
+    Map<String, String> keys =
+        new HashMap<>(Map.of("access-key-id", "admin", "db-user", "postgres"));
     keys.put("backup-secret-key", Files.readString(Path.of(URI.create(s3.secretReference()))));
     Stream.of("master-key", "secret-access-key", "metrics-token", "db-password", "backup-key")
         .forEach(key -> keys.put(key, key + SECRET));
@@ -156,6 +157,8 @@ class HelmChartIT {
   @CsvSource({
     "replica=2, replica",
     "drainSeconds=-1, drainSeconds",
+    "database.userKey=username, as a parameter of database.url",
+    "database.caSecretName=ca, has no effect",
     "database.url=, Set database.url",
     "database.url=postgres://app:secret@db/tables, must not contain the password",
     "database.url=postgres://app:se/cret@db/tables, must not contain the password",
@@ -174,6 +177,7 @@ class HelmChartIT {
         install(
             "strict",
             "database.caSecretName=ca",
+            "database.url=postgres://app@db/t?sslRootCertificate=/etc/stillpoint/database-ca/ca.crt",
             "extraEnv[0].name=A",
             "podLabels.a=b",
             "podAnnotations.a=b");
@@ -254,6 +258,9 @@ class HelmChartIT {
             "plain",
             port,
             "tls.enabled=false",
+            "database.userKey=db-user",
+            "database.url=postgres://127.0.0.1:%d/plain?user=file:/etc/stillpoint/database/user"
+                .formatted(postgres.port()),
             "backup.existingClaim=backups",
             "config.stillpoint\\.cfg=slowRequestMillis=5000")) {
       postgres.stop();
