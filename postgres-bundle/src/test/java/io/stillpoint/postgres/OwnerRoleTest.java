@@ -139,6 +139,17 @@ class OwnerRoleTest {
   }
 
   @Test
+  void namesTheGrantThatTheFormerOwnerNeeds() {
+    String owner = data + "_owner";
+    sql("CREATE ROLE %s ROLE %s", owner, clone);
+    serving(app, "").close();
+    try (RunningInstance changed = serving(clone, owner)) {
+      String grant = "GRANT " + owner + " TO " + app;
+      await("the precaution", () -> warnings(changed).contains("first run " + grant));
+    }
+  }
+
+  @Test
   void servesOnceSchemaOfAnotherLoginIsReassigned() {
     serving(clone, "").close();
     try (RunningInstance running = RunningInstance.start(address(data, app, ""))) {

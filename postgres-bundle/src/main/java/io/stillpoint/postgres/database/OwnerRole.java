@@ -47,7 +47,8 @@ public final class OwnerRole {
 
   private static final String SELECT_STRAYS =
       """
-      SELECT c.relowner::regrole::text, r.oid::regrole::text, count(*), min(c.relname::text)
+      SELECT c.relowner::regrole::text AS stray, r.oid::regrole::text AS owner, count(*) AS relations,
+        min(c.relname::text) AS example, bool_and(pg_has_role(c.relowner, r.oid, 'MEMBER')) AS keeps_access
       FROM pg_namespace n
       JOIN pg_roles r ON r.oid = coalesce((SELECT oid FROM pg_roles WHERE rolname = ?), %s)
       JOIN pg_class c ON c.relnamespace = n.oid AND c.relkind = 'r'
@@ -127,19 +128,30 @@ public final class OwnerRole {
     try (PreparedStatement select = sql.prepare(connection);
         ResultSet row = select.executeQuery()) {
       while (row.next()) {
-        warnings.add(
-            ("Role %1$s, not %2$s, owns %3$s of the relations in the %4$s, so requests can fail under"
-                    + " another login. In that database, run ALTER TABLE %5$s.%6$s OWNER TO %2$s, and likewise for"
-                    + " any others. If %1$s is only for Stillpoint, REASSIGN OWNED BY %1$s TO %2$s moves them all.")
-                .formatted(
-                    row.getString(1),
-                    row.getString(2),
-                    row.getLong(3),
-                    address.location(),
-                    address.schema(),
-                    row.getString(4)));
+        warnings.add(describeStray(row, address));
       }
     }
     return warnings;
+  }
+
+  private static String describeStray(ResultSet row, Address address) throws SQLException {
+    String stray = row.getString("stray");
+    String owner = row.getString("owner");
+    String precaution =
+        row.getBoolean("keeps_access")
+            ? ""
+            : " If a server logs in as %1$s, first run GRANT %2$s TO %1$s, or that server loses its access."
+                .formatted(stray, owner);
+    return ("Role %1$s, not %2$s, owns %3$s of the relations in the %4$s, so requests can fail under"
+            + " another login.%5$s In that database, run ALTER TABLE %6$s.%7$s OWNER TO %2$s, and likewise for"
+            + " any others. If %1$s is only for Stillpoint, REASSIGN OWNED BY %1$s TO %2$s moves them all.")
+        .formatted(
+            stray,
+            owner,
+            row.getLong("relations"),
+            address.location(),
+            precaution,
+            address.schema(),
+            row.getString("example"));
   }
 }

@@ -122,7 +122,10 @@ record DatabaseUrl(
   }
 
   static LaunchException setTwice(String key) {
-    return invalid("has a parameter for " + key + ", which is already set");
+    return invalid(
+        "has a parameter for "
+            + key
+            + ", which is already set in another part of the URL. Remove one of the two");
   }
 
   static LaunchException invalid(String problem) {
