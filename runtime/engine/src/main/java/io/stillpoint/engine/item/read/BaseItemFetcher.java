@@ -2,14 +2,11 @@ package io.stillpoint.engine.item.read;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.engine.catalog.index.IndexEntries;
 import io.stillpoint.format.entry.IndexEntry;
-import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,44 +17,60 @@ import java.util.concurrent.CompletionStage;
  * requested attributes.
  */
 record BaseItemFetcher(
-    ReadSource source, boolean consistent, StorageEngine storage, Deadline deadline) {
+    ReadSource source,
+    boolean consistent,
+    StorageEngine storage,
+    KeyReadLimiter limiter,
+    PageBounds bounds) {
+  /** Limits over-reading: three large items fill a page. */
+  private static final int MAX_KEYS_PER_READ = 25;
 
-  /** Reads the item that each index entry names. An absent item is null. */
-  CompletionStage<List<Entry>> fetch(List<Entry> entries) {
-    if (entries.isEmpty()) {
-      return Stages.completed(List.of());
+  /**
+   * Reads the items of the first entries, until they fill the page, memory is short or half of the
+   * time has passed. An absent item is null.
+   *
+   * @param entries not empty
+   * @return no items if the page must end before these entries
+   */
+  CompletionStage<List<Entry>> fetch(List<Entry> entries, Deadline deadline) {
+    Deadline halfway = new Deadline(deadline.nanoTime() - deadline.remainingNanos() / 2);
+    List<Entry> items = new ArrayList<>();
+    return Stages.loop(
+            () ->
+                fetchNext(entries.subList(items.size(), entries.size()), items, deadline)
+                    .thenApply(
+                        added ->
+                            added
+                                && items.size() < entries.size()
+                                && ReadOffloader.storedBytes(items) < bounds.remainingBytes()
+                                && !halfway.hasPassed()))
+        .thenApply(done -> items);
+  }
+
+  /** Adds the items of one read, and yields false instead if memory is short. */
+  private CompletionStage<Boolean> fetchNext(
+      List<Entry> entries, List<Entry> items, Deadline deadline) {
+    return limiter.withKeys(
+        Math.min(entries.size(), MAX_KEYS_PER_READ),
+        allowed ->
+            read(entries.subList(0, allowed), deadline).thenApply(read -> tryAdd(read, items)));
+  }
+
+  private boolean tryAdd(List<Entry> read, List<Entry> items) {
+    long bytes = ReadOffloader.storedBytes(read);
+    boolean covered = items.isEmpty() ? bounds.tryCover(bytes) : bounds.tryCoverMore(bytes);
+    if (covered) {
+      items.addAll(read);
     }
+    return covered;
+  }
+
+  private CompletionStage<List<Entry>> read(List<Entry> entries, Deadline deadline) {
     return storage.readEach(
         List.of(source.table().at()),
         entries.stream().map(entry -> itemKey(IndexEntry.read(entry.value()))).toList(),
         consistent,
         deadline);
-  }
-
-  /**
-   * Returns the fetched item for each index entry, or null where the entry has since been removed.
-   * Each item is a version that had this entry.
-   */
-  List<StoredItem> match(List<Entry> entries, List<Entry> items) {
-    List<StoredItem> result = new ArrayList<>();
-    for (int i = 0; i < entries.size(); i++) {
-      Entry item = items.get(i);
-      boolean unchanged =
-          item != null
-              && item.writeId().equals(IndexEntry.read(entries.get(i).value()).baseWriteId());
-      StoredItem image = StoredItem.ofNullable(item);
-      result.add(
-          unchanged
-                  || (item != null && image != null && hasEntry(item.key(), image, entries.get(i)))
-              ? image
-              : null);
-    }
-    return result;
-  }
-
-  /** Returns whether another version of an item has an index entry with the same key. */
-  private boolean hasEntry(EntryKey key, StoredItem item, Entry entry) {
-    return entry.key().equals(IndexEntries.key(source.requireIndex(), key, item.attributes()));
   }
 
   private ReadKey itemKey(IndexEntry entry) {

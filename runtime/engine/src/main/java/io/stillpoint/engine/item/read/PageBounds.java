@@ -49,14 +49,17 @@ final class PageBounds {
    * @throws ServiceException SERVICE_UNAVAILABLE instead, if the page is still empty
    */
   boolean tryCover(long storedBytes) {
+    boolean covered = tryCoverMore(storedBytes);
+    if (!covered && scanned == 0) {
+      throw requireNonNull(memory).exhaustedError();
+    }
+    return covered;
+  }
+
+  /** Like {@link #tryCover}, but never throws: the caller already has items for the page. */
+  boolean tryCoverMore(long storedBytes) {
     coveredBytes += storedBytes;
-    if (memory == null || memory.tryCover(coveredBytes)) {
-      return true;
-    }
-    if (scanned == 0) {
-      throw memory.exhaustedError();
-    }
-    return false;
+    return memory == null || memory.tryCover(coveredBytes);
   }
 
   /**

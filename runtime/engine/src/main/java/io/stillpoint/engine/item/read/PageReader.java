@@ -26,11 +26,6 @@ import org.jspecify.annotations.Nullable;
  * projection. Single-use and not thread-safe.
  */
 final class PageReader {
-  /**
-   * Limits over-reading when items are fetched for a local index: three large items fill a page.
-   */
-  private static final int MAX_FETCHES_PER_READ = 25;
-
   private static final int UNFILTERED_ENTRIES_PER_READ = 1_000;
 
   private final ReadSource source;
@@ -172,14 +167,6 @@ final class PageReader {
    */
   private CompletionStage<Boolean> readNext(
       int limit, KeyRange.@Nullable Segment only, Deadline deadline) {
-    return selection.fetchesItems()
-        ? limiter.withKeys(
-            Math.min(limit, MAX_FETCHES_PER_READ), allowed -> readEntries(allowed, only, deadline))
-        : readEntries(limit, only, deadline);
-  }
-
-  private CompletionStage<Boolean> readEntries(
-      int limit, KeyRange.@Nullable Segment only, Deadline deadline) {
     return storage
         .range(request(requireNonNull(remaining), limit), deadline)
         .thenCompose(
@@ -193,26 +180,42 @@ final class PageReader {
               if (!bounds.tryCover(ReadOffloader.storedBytes(kept))) {
                 return Stages.completed(false);
               }
-              return selection.fetchesItems()
+              return selection.fetchesItems() && !kept.isEmpty()
                   ? fetchAndAdvance(page, kept, deadline)
-                  : offloader.process(kept, () -> advance(page, kept, null));
+                  : offloader.process(
+                      kept,
+                      () -> {
+                        addEntries(kept);
+                        return advance(page);
+                      });
             });
   }
 
   private CompletionStage<Boolean> fetchAndAdvance(Page page, List<Entry> kept, Deadline deadline) {
-    BaseItemFetcher fetcher = new BaseItemFetcher(source, spec.consistent(), storage, deadline);
-    return fetcher
-        .fetch(kept)
+    return new BaseItemFetcher(source, spec.consistent(), storage, limiter, bounds)
+        .fetch(kept, deadline)
         .thenCompose(
             fetched ->
-                bounds.tryCover(ReadOffloader.storedBytes(fetched))
-                    ? offloader.process(
-                        fetched, () -> advance(page, kept, fetcher.match(kept, fetched)))
-                    : Stages.completed(false));
+                fetched.isEmpty()
+                    ? Stages.completed(false)
+                    : offloader.process(fetched, () -> addFetched(page, kept, fetched)));
   }
 
-  private boolean advance(Page page, List<Entry> kept, @Nullable List<StoredItem> fetched) {
-    addAll(kept, fetched);
+  /** Adds the items of the first entries, and returns whether to read on after those. */
+  private boolean addFetched(Page page, List<Entry> kept, List<Entry> fetched) {
+    List<Entry> entries = kept.subList(0, fetched.size());
+    Page covered = entries.size() == kept.size() ? page : new Page(entries, true);
+    List<FetchedPage.Row> rows =
+        new FetchedPage(source, requireNonNull(remaining), covered, entries, fetched).rows();
+    for (int i = 0; i < rows.size() && !bounds.isFull(); i++) {
+      FetchedPage.Row row = rows.get(i);
+      fetchedSizes.add(row.item().size());
+      add(row.entry(), row.item(), EntryHeader.read(row.entry().value()).size());
+    }
+    return advance(covered);
+  }
+
+  private boolean advance(Page page) {
     if (bounds.isFull() || !page.more()) {
       remaining = null;
       return false;
@@ -245,29 +248,21 @@ final class PageReader {
         last.key().next(), ((KeyRange.OfSpace) requireNonNull(range)).segment());
   }
 
-  /** Adds entries or, if {@code fetched} is not null, the items that were fetched for them. */
-  private void addAll(List<Entry> entries, @Nullable List<StoredItem> fetched) {
+  private void addEntries(List<Entry> entries) {
     for (int i = 0; i < entries.size() && !bounds.isFull(); i++) {
-      last = entries.get(i);
-      long storedBytes =
-          (long) last.key().partition().length()
-              + last.key().sort().length()
-              + last.value().length();
-      if (fetched == null) {
-        StoredItem item = source.item(last);
-        add(item, item.size(), storedBytes);
-      } else if (fetched.get(i) != null) {
-        fetchedSizes.add(fetched.get(i).size());
-        add(fetched.get(i), EntryHeader.read(last.value()).size(), storedBytes);
-      }
+      StoredItem item = source.item(entries.get(i));
+      add(entries.get(i), item, item.size());
     }
   }
 
-  private void add(StoredItem item, long entrySize, long storedBytes) {
+  private void add(Entry entry, StoredItem item, long entrySize) {
+    last = entry;
     // Bound the page by item size: a page of tiny index entries could otherwise fetch gigabytes.
     boolean large = item.size() >= PageCharge.LARGE_ITEM_BYTES;
     sawLargeItem |= large;
-    int sortKeyBytes = requireNonNull(last).key().sort().length();
+    int sortKeyBytes = entry.key().sort().length();
+    long storedBytes =
+        (long) entry.key().partition().length() + sortKeyBytes + entry.value().length();
     bounds.add(
         PageCharge.of(item.size(), sortKeyBytes, large && readsValues ? item.json() : null),
         storedBytes);
