@@ -55,6 +55,26 @@ class DrainIT {
   @Test
   @Tag("slow")
   void newServerIsNotReadyUntilItReachesEveryTable() throws Exception {
+    ServerProcess added = joinWithoutInstance();
+
+    assertTrue(isReady(server));
+    TestServer.execute(
+        "postgres", "ALTER DATABASE " + deployment.vendorDatabase + " ALLOW_CONNECTIONS true");
+    Workloads.await("the new server is ready", () -> isReady(added));
+  }
+
+  @Test
+  @Tag("slow")
+  void serverThatLacksAnInstanceIsReadyWhileTheBetterOneDrains() throws Exception {
+    ServerProcess added = joinWithoutInstance();
+
+    server.signal("TERM");
+
+    Workloads.await("the new server is ready", () -> isReady(added));
+  }
+
+  /** Adds a server that cannot reach an instance, and waits until it defers to the first. */
+  private ServerProcess joinWithoutInstance() throws Exception {
     String database = deployment.vendorDatabase;
     server.command(
         "instance:add other --backend postgres user=postgres database=%s %s"
@@ -74,9 +94,7 @@ class DrainIT {
               .shell("health:check --local")
               .contains("serves other, and this server does not");
         });
-    assertTrue(isReady(server));
-    TestServer.execute("postgres", "ALTER DATABASE " + database + " ALLOW_CONNECTIONS true");
-    Workloads.await("the new server is ready", () -> isReady(added));
+    return added;
   }
 
   private boolean isReady(ServerProcess probed) throws Exception {

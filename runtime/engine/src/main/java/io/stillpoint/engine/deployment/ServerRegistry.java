@@ -91,7 +91,7 @@ public final class ServerRegistry {
    * @param contact by that server's clock
    * @param instances by name, or by {@link #ANY_OTHER}
    * @param shared the calls to each instance whose database other servers can use too, unless its
-   *     backend has failed its probation
+   *     backend has failed its probation; empty while the server drains or cannot listen
    * @param details what {@code server:list} shows
    */
   public record Report(

@@ -46,7 +46,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -332,8 +331,14 @@ public final class ServerAdmin implements Servers {
     return Optional.ofNullable(target).map(DeploymentTarget::failingInstances).orElse(Set.of());
   }
 
-  /** A version that has failed must neither excuse another's errors nor make a server unready. */
+  /**
+   * Omits what must neither excuse another server's errors nor make it unready: the instances whose
+   * version has failed, and all of them while the endpoint drains or cannot listen.
+   */
   private Map<String, CallCounts> sharedCalls() {
+    if (endpointProperty("status").filter(status -> !status.equals("LISTENING")).isPresent()) {
+      return Map.of();
+    }
     Set<String> failing = failingInstances();
     return backends.instances().stream()
         .map(InstanceState::name)
@@ -432,11 +437,14 @@ public final class ServerAdmin implements Servers {
   }
 
   private String address() {
+    return endpointProperty("address").orElse("");
+  }
+
+  private Optional<String> endpointProperty(String name) {
     // By name, because the engine cannot depend on the http bundle.
-    ServiceReference<?> endpoint = context.getServiceReference("io.stillpoint.http.Endpoint");
-    return endpoint == null
-        ? ""
-        : Objects.toString(endpoint.getProperty("stillpoint.http.address"), "");
+    return Optional.ofNullable(context.getServiceReference("io.stillpoint.http.Endpoint"))
+        .map(endpoint -> endpoint.getProperty("stillpoint.http." + name))
+        .map(Object::toString);
   }
 
   @Deactivate
