@@ -68,6 +68,11 @@ enum SimulatorMutant {
       new Mutant.Edit(
           "migration/SourceOptions.java", "normalize().toString(),", "normalize().toString(), !")),
 
+  /** A migration deletes an item's index entry before it writes the new one. */
+  INDEX_GAP(
+      new Mutant.Edit(
+          "job/transfer/TableSink.java", "copy.copy().definition().indexes().isEmpty()", "true")),
+
   /** A scan's cursor is accepted after a swap has changed the order of the items. */
   OUTDATED_CURSOR(
       new Mutant.Edit(
