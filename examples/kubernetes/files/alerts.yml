@@ -23,6 +23,17 @@ groups:
         annotations:
           summary: "Prometheus finds no server of {{ $labels.job }}."
 
+      - record: stillpoint:unusable_path
+        expr: stillpoint_disk_writable == 0 or stillpoint_disk_free_bytes < 1024 * 1024
+
+      # A disk that holds only the backup store pages as that store.
+      - alert: StillpointDiskUnusable
+        expr: group by (job, instance) (stillpoint:unusable_path unless stillpoint_backup_store_up == 0)
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A disk of {{ $labels.instance }} is full or read-only. Run health:check."
+
       # A server that starts opens no other instance before its home.
       - record: stillpoint:instance_up
         expr: |-
@@ -34,12 +45,14 @@ groups:
       - record: stillpoint:instance_down
         expr: |-
           stillpoint:instance_up == 0
+          or group by (job, backend_instance) (stillpoint:unusable_path{backend_instance!=""})
           or (changes(stillpoint:instance_up[15m]) >= 5
             unless on (job) max_over_time(stillpoint_health_status{check="startup"}[15m]) > 0)
 
       - alert: StillpointDatabaseDown
         expr: |-
           stillpoint:instance_down
+          unless on (job, backend_instance) stillpoint:unusable_path
           unless on (job, backend_instance) (stillpoint_backend_colocated
             and on (job, with) label_replace(stillpoint:instance_down, "with", "$1", "backend_instance", "(.*)"))
         for: 1m
@@ -53,7 +66,7 @@ groups:
           group by (job, backend_instance) (
             stillpoint:instance_down
             or (max_over_time(stillpoint:instance_down[6m])
-              and on (job) max_over_time(ALERTS{alertname="StillpointDatabaseDown", alertstate="firing"}[6m])))
+              and on (job) max_over_time(ALERTS{alertname=~"Stillpoint(DatabaseDown|DiskUnusable)", alertstate="firing"}[6m])))
 
       - alert: StillpointWritesFailing
         expr: |-
@@ -75,20 +88,12 @@ groups:
         expr: |-
           group by (job) (stillpoint_backup_store_up == 0 or changes(stillpoint_backup_store_up[15m]) >= 5)
           unless on (job) (stillpoint_backend_rolled_back == 1 and stillpoint_metadata_store_up)
+          unless on (job) (stillpoint:unusable_path and stillpoint_backup_store_up
+            and on (job, instance) ALERTS{alertname="StillpointDiskUnusable"})
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: "The backup store is unusable, or keeps failing. Backups and archives wait. Run health:check."
-
-      - alert: StillpointDiskUnusable
-        expr: |-
-          group by (job, instance) (
-            (stillpoint_disk_writable == 0 or stillpoint_disk_free_bytes < 1024 * 1024)
-            unless stillpoint_backup_store_up == 0)
-        for: 1m
-        labels: { severity: critical }
-        annotations:
-          summary: "A disk of {{ $labels.instance }} is full or read-only. Run health:check."
 
       - alert: StillpointDiskLow
         expr: |-
@@ -363,7 +368,7 @@ groups:
       - record: stillpoint:unexplained_check
         expr: |-
           max by (job, check) (
-            stillpoint_health_status{check!~"certificates|configuration|connections|databases|instances|table requests|writes"} > 0
+            stillpoint_health_status{check!~"certificates|configuration|connections|databases|instances|writes"} > 0
             unless (stillpoint_health_status{check!="engine"}
               and on (job, instance) stillpoint_health_status{check="engine"} > 0)
             unless (stillpoint_health_status{check=~"deployment|metadata store|servers|startup|timelines"}
@@ -377,7 +382,9 @@ groups:
             unless (stillpoint_health_status{check=~"access keys|deployment|servers|startup"}
               and on (job) ALERTS{alertname="StillpointMasterKeyUnusable"})
             unless (stillpoint_health_status{check="timelines"}
-              and on (job) ALERTS{alertname=~"Stillpoint(DatabaseRolledBack|WritesFailing)"})
+              and on (job) ALERTS{alertname=~"Stillpoint(DatabaseRolledBack|DiskUnusable|WritesFailing)"})
+            unless (stillpoint_health_status{check="tables"}
+              and on (job) stillpoint_table_failing)
             unless (stillpoint_health_status{check="disk space"}
               and on (job) ALERTS{alertname=~"Stillpoint(Disk.*|BackupStoreDown)"})
             unless (stillpoint_health_status{check="jobs"}

@@ -4,6 +4,7 @@ import static org.apache.felix.hc.api.Result.Status.CRITICAL;
 import static org.apache.felix.hc.api.Result.Status.OK;
 import static org.apache.felix.hc.api.Result.Status.WARN;
 
+import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.Metric;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -75,17 +77,25 @@ public final class DiskSpaceCheck implements HealthCheck, MetricSource {
       // A subfolder may be a link or a mount point.
       List.of("", "log", "cache").forEach(folder -> paths.add(Path.of(data, folder)));
     }
+    paths.addAll(instancesByFile().keySet());
+    backups.ifPresent(service -> paths.addAll(service.folders()));
+    return paths;
+  }
+
+  private Map<Path, String> instancesByFile() {
+    Map<Path, String> instances = new LinkedHashMap<>();
     try {
       String key = InstanceSettings.PATH_PROPERTY;
       ServiceReference<?>[] services = context.getAllServiceReferences(null, "(" + key + "=*)");
       for (int i = 0; services != null && i < services.length; i++) {
-        paths.add(Path.of(services[i].getProperty(key).toString()));
+        instances.put(
+            Path.of(services[i].getProperty(key).toString()),
+            Objects.toString(services[i].getProperty(BackendProperties.INSTANCE), ""));
       }
     } catch (InvalidSyntaxException e) {
       throw new IllegalStateException(e);
     }
-    backups.ifPresent(service -> paths.addAll(service.folders()));
-    return paths;
+    return instances;
   }
 
   private static Disk inspect(Path path) {
@@ -155,9 +165,11 @@ public final class DiskSpaceCheck implements HealthCheck, MetricSource {
   @Override
   public List<Metric> metrics() {
     List<Metric> metrics = new ArrayList<>();
+    Map<Path, String> instances = instancesByFile();
     for (Path path : paths()) {
       Disk disk = inspect(path);
-      Map<String, String> labels = Map.of("path", path.toString());
+      Map<String, String> labels =
+          Map.of("path", path.toString(), "backend_instance", instances.getOrDefault(path, ""));
       metrics.add(
           new Metric(
               "disk_writable",

@@ -303,6 +303,7 @@ class HealthIT {
     try {
       awaitCheck(server, "disk space", "FAILED", "/proc/backups.*cannot be written");
       awaitMetric(server, "disk_writable", "/proc/backups", "0");
+      awaitMetric(server, "disk_writable", "backend_instance=local", "1");
     } finally {
       configure("io.stillpoint.backup", bucket);
     }

@@ -80,15 +80,18 @@ class PostgresHealthIT {
     try {
       Waits.until(
           "the cause",
-          () -> !scan() && health().matches("(?s).*'Music' of account[^\\]]*permission denied.*"));
+          () ->
+              !scan()
+                  && health()
+                      .matches(
+                          "(?s)(?!.*table available).*'Music' of account[^\\]]*permission denied.*"));
       Waits.until("the metric", () -> !scan() && metrics().contains("name=table_failing"));
       Waits.until("the remedy", () -> health().contains(remedy));
     } finally {
       TestServer.execute(database, remedy);
     }
     Waits.until(
-        "both end",
-        () -> scan() && health().matches("(?s).*No warnings.*No table keeps failing.*"));
+        "both end", () -> scan() && health().matches("(?s).*No warnings.*1 table available.*"));
   }
 
   @Test

@@ -34,8 +34,6 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.apache.felix.hc.api.HealthCheck;
-import org.apache.felix.hc.api.Result;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -49,16 +47,8 @@ import org.slf4j.LoggerFactory;
  * idempotency tokens, quotas and usage rates. Activation does not wait for backends: a request for
  * an unavailable instance gets 503.
  */
-@Component(
-    service = {
-      RequestHandler.class,
-      RequestStatistics.class,
-      MetricSource.class,
-      HealthCheck.class
-    },
-    property = "hc.name=table requests")
-public final class EngineService
-    implements RequestHandler, RequestStatistics, MetricSource, HealthCheck {
+@Component(service = {RequestHandler.class, RequestStatistics.class, MetricSource.class})
+public final class EngineService implements RequestHandler, RequestStatistics, MetricSource {
   private static final Logger LOG = LoggerFactory.getLogger(EngineService.class);
 
   /** The time allowed for a call. */
@@ -181,10 +171,9 @@ public final class EngineService
     return Stream.concat(usage.metrics().stream(), failingTables.metrics().stream()).toList();
   }
 
-  /** Warns of the tables whose requests keep failing. */
   @Override
-  public Result execute() {
-    return failingTables.check();
+  public List<String> describeFailingTables() {
+    return failingTables.describe();
   }
 
   private void sweep() {

@@ -14,8 +14,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.apache.felix.hc.api.Result;
-import org.apache.felix.hc.api.ResultLog;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,25 +180,16 @@ final class FailingTables {
         && other.tables().containsAll(failing.tables());
   }
 
-  Result check() {
+  List<String> describe() {
     List<Finding> findings = findings();
-    if (findings.isEmpty()) {
-      return new Result(Result.Status.OK, "No table keeps failing");
-    }
-    ResultLog log = new ResultLog();
+    List<String> messages = new ArrayList<>();
     findings.stream()
         .limit(MAX_NAMED)
-        .forEach(
-            each ->
-                log.add(
-                    new ResultLog.Entry(
-                        Result.Status.WARN, describe(each.kind(), each.episode()))));
+        .forEach(each -> messages.add(describe(each.kind(), each.episode())));
     if (findings.size() > MAX_NAMED) {
-      log.add(
-          new ResultLog.Entry(
-              Result.Status.WARN, "And " + (findings.size() - MAX_NAMED) + " more"));
+      messages.add("And " + (findings.size() - MAX_NAMED) + " more");
     }
-    return new Result(log);
+    return messages;
   }
 
   private static String describe(Kind kind, Episode episode) {

@@ -1,7 +1,6 @@
 package io.stillpoint.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.engine.time.EngineClock;
@@ -55,7 +54,7 @@ class FailingTablesTest {
     assertEquals(List.of("Music"), failingAfter(5));
     assertEquals(
         "'Music' of account 1: 3 of the last 3 PutItem requests failed. permission denied",
-        tables.check().iterator().next().getMessage());
+        tables.describe().get(0));
   }
 
   @ParameterizedTest
@@ -88,7 +87,7 @@ class FailingTablesTest {
     instance = Optional.empty();
     send(3, "GetItem", DENIED, "Music");
     seconds += 10;
-    assertTrue(tables.check().isOk());
+    assertEquals(List.of(), tables.describe());
     instance = Optional.of("main");
     assertEquals(List.of(), failingAfter(0));
   }

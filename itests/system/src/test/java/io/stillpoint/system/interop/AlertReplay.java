@@ -34,6 +34,9 @@ final class AlertReplay {
 
   private final Map<String, String> series = new TreeMap<>();
 
+  /** Begins without any series. */
+  AlertReplay() {}
+
   /** Takes the values of all series before an outage, and over a minute into it. */
   AlertReplay(Map<String, Double> healthy, Map<String, Double> failed) throws IOException {
     String rules = Files.readString(RULES);
@@ -60,6 +63,11 @@ final class AlertReplay {
     return values.toString();
   }
 
+  /** Adds a series, in promtool's notation. */
+  void add(String name, String values) {
+    series.put(name, values);
+  }
+
   /** Sets the values of the series that match a pattern, in promtool's notation. */
   AlertReplay with(String pattern, String values) {
     List<String> names =
@@ -74,15 +82,18 @@ final class AlertReplay {
    * firing. The input remains in {@code target/alerts}.
    */
   void assertPages(String scenario, String... alerts) throws Exception {
+    assertFires(
+        scenario,
+        Stream.of(alerts)
+            .map("{alertname='Stillpoint%s',severity='critical'}"::formatted)
+            .toArray(String[]::new));
+  }
+
+  /** Like {@link #assertPages}, but takes the labels of each alert. */
+  void assertFires(String scenario, String... alerts) throws Exception {
     List<Map<String, Object>> expected =
         Stream.of(alerts)
-            .map(
-                alert ->
-                    Map.<String, Object>of(
-                        "labels",
-                        "{alertname='Stillpoint%s',severity='critical'}".formatted(alert),
-                        "value",
-                        1))
+            .map(labels -> Map.<String, Object>of("labels", labels, "value", 1))
             .toList();
     List<Map<String, Object>> checks = new ArrayList<>();
     for (String state : List.of("pending", "firing")) {

@@ -23,4 +23,10 @@ public interface RequestStatistics {
 
   /** Returns the requests by table, account and key. */
   Usage usage();
+
+  /**
+   * Returns a message for each table whose requests keep failing although its instance reports no
+   * problem (HA-2). A long list is abridged. Does not block.
+   */
+  List<String> describeFailingTables();
 }
