@@ -13,6 +13,7 @@ import io.stillpoint.postgres.coordination.PostgresCoordination;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.DatabaseException;
 import io.stillpoint.postgres.database.DatabasePairing;
+import io.stillpoint.postgres.database.DatabaseSetup;
 import io.stillpoint.postgres.database.PrimaryMark;
 import io.stillpoint.postgres.snapshot.PostgresSnapshots;
 import io.stillpoint.postgres.snapshot.StepListener;
@@ -142,9 +143,9 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
   private void serve() throws DatabaseException {
     Optional<CreationRefusal> refusal = creationRefusal();
     if (refusal.isPresent()
-        && !(Database.isInitialized(settings.instance(), settings.address(), dataPrimary)
+        && !(DatabaseSetup.isInitialized(settings.instance(), settings.address(), dataPrimary)
             && (settings.catalog() == null
-                || Database.isInitialized(
+                || DatabaseSetup.isInitialized(
                     settings.instance(), settings.catalog(), catalogPrimary)))) {
       throw new DatabaseException(refusal.get().recordEmptyDatabase(), false, null);
     }
@@ -158,7 +159,7 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
       }
     } else {
       // Opening the catalog writes to it, which must not happen if the other half is refused.
-      Database.requireReadable(settings.instance(), settings.address(), dataPrimary);
+      DatabaseSetup.requireReadable(settings.instance(), settings.address(), dataPrimary);
       try (Database catalog =
               Database.open(
                   settings.instance(),

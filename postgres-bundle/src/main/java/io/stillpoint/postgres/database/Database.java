@@ -11,7 +11,6 @@ import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Retry;
 import io.stillpoint.support.coordination.EpochMark;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,16 +46,10 @@ public final class Database implements AutoCloseable {
     void run(Session session) throws SQLException;
   }
 
-  private static final int MIN_MAJOR_VERSION = 14;
   private static final int MIN_IDLE_CONNECTIONS = 1;
 
   /** How long a surplus connection may be unused. HikariCP checks every 30 s. */
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(20);
-
-  /**
-   * Limits each statement that prepares the schema. Its commit could wait forever for a standby.
-   */
-  private static final int SETUP_TIMEOUT_MILLIS = 10_000;
 
   private static final Duration READ_ONLY_RECONNECT_INTERVAL = Duration.ofSeconds(3);
 
@@ -111,19 +104,8 @@ public final class Database implements AutoCloseable {
       @Nullable EpochMark mark,
       PrimaryMark primary)
       throws DatabaseException {
-    ConnectionFactory factory = findPrimary(instance, address, primary);
-    SessionPooling.require(factory, address);
-    try (Connection connection = factory.open()) {
-      connection.setNetworkTimeout(Runnable::run, SETUP_TIMEOUT_MILLIS);
-      requireUsable(connection, address);
-      Replication.read(connection).requireNotStalled(address);
-      OwnerRole.requireAccess(connection, address);
-      // A silent server may hold the migration lock.
-      new StalledSessions(address).endExpired(connection);
-      Migrations.apply(connection, address);
-    } catch (SQLException e) {
-      throw SqlErrors.connectionFailure(e, address);
-    }
+    DatabaseWatch watch = new DatabaseWatch(address);
+    ConnectionFactory factory = DatabaseSetup.prepare(instance, address, primary, watch);
     HikariConfig config = new HikariConfig();
     config.setDataSource(factory);
     config.setPoolName("stillpoint-postgres-" + instance);
@@ -136,91 +118,18 @@ public final class Database implements AutoCloseable {
     config.setValidationTimeout(ConnectionLeases.CONNECT_TIMEOUT_MILLIS);
     LeaseRenewer renewer = new LeaseRenewer(instance, address.lease());
     try {
-      MembershipLock membership = MembershipLock.join(factory, address, mark, renewer);
+      MembershipLock membership = MembershipLock.join(factory, address, mark, renewer, watch);
       return new Database(
           instance,
           new HikariDataSource(config),
           connections,
           membership,
           factory.primaries(),
-          new DatabaseWatch(address),
+          watch,
           renewer);
     } catch (DatabaseException | RuntimeException e) {
       renewer.close();
       throw e;
-    }
-  }
-
-  /**
-   * Returns whether the schema has Stillpoint's tables. Changes nothing.
-   *
-   * @throws DatabaseException if the database is unreachable or unusable
-   */
-  public static boolean isInitialized(String instance, Address address, PrimaryMark primary)
-      throws DatabaseException {
-    try (Connection connection = findPrimary(instance, address, primary).openStateless()) {
-      return Migrations.hasSchema(connection, address);
-    } catch (SQLException e) {
-      throw SqlErrors.connectionFailure(e, address);
-    }
-  }
-
-  /**
-   * Checks that a database is empty or has a supported format. Changes nothing.
-   *
-   * @throws DatabaseException if it has another format, or is unreachable
-   */
-  public static void requireReadable(String instance, Address address, PrimaryMark primary)
-      throws DatabaseException {
-    try (Connection connection = findPrimary(instance, address, primary).openStateless()) {
-      if (Migrations.hasSchema(connection, address)) {
-        // A transaction, because a pooler may share this session.
-        connection.setAutoCommit(false);
-        OwnerRole.acquirePrivileges(connection, address);
-        OwnerRole.requireAccess(connection, address);
-        Migrations.readableVersion(connection, address);
-        connection.rollback();
-      }
-    } catch (SQLException e) {
-      throw SqlErrors.connectionFailure(e, address);
-    }
-  }
-
-  private static ConnectionFactory findPrimary(String instance, Address address, PrimaryMark mark)
-      throws DatabaseException {
-    ConnectionFactory factory = new ConnectionFactory(instance, address, mark);
-    try {
-      factory.primaries().search();
-      return factory;
-    } catch (SQLException e) {
-      throw SqlErrors.connectionFailure(e, address);
-    }
-  }
-
-  private static void requireUsable(Connection connection, Address address)
-      throws SQLException, DatabaseException {
-    if (connection.getMetaData().getDatabaseMajorVersion() < MIN_MAJOR_VERSION) {
-      throw new DatabaseException(
-          "The "
-              + address.location()
-              + " runs PostgreSQL "
-              + connection.getMetaData().getDatabaseProductVersion()
-              + "; "
-              + MIN_MAJOR_VERSION
-              + " is the oldest supported version. Upgrade the database server.",
-          false,
-          null);
-    }
-    String encoding = Sql.queryText(connection, "SHOW server_encoding");
-    if (!encoding.equals("UTF8")) {
-      throw new DatabaseException(
-          "The "
-              + address.location()
-              + " is encoded in "
-              + encoding
-              + ": use a database encoded in UTF8.",
-          false,
-          null);
     }
   }
 
@@ -288,10 +197,10 @@ public final class Database implements AutoCloseable {
    * @throws SQLException if the transaction definitely did not commit
    */
   private <T> WriteOutcome<T> complete(Session session, Work<T> work) throws SQLException {
-    if (membership.isReplicationStalled()) {
+    if (watch.isReplicationStalled()) {
       return stalled();
     }
-    if (!membership.hasStandbys()) {
+    if (!hasStandbys()) {
       // A pipelined COMMIT can be canceled; see submitOne.
       session.allowPipelinedCommit();
     }
@@ -317,7 +226,7 @@ public final class Database implements AutoCloseable {
    * @throws UndefinedRelationException if the statement refers to a missing relation
    */
   public <T> WriteOutcome<T> submitOne(Work<T> statement, Deadline deadline) {
-    if (membership.hasStandbys()) {
+    if (hasStandbys()) {
       // An auto-commit statement that is canceled while waiting for a synchronous standby reports
       // success without being replicated. Use an explicit COMMIT, which is never canceled.
       return submit(statement, deadline);
@@ -465,13 +374,7 @@ public final class Database implements AutoCloseable {
   public String errorMessage(SQLException e) {
     return leases.isAborted()
         ? leases.abortMessage()
-        : "Instance '"
-            + instance
-            + "': the database reported "
-            + e.getMessage()
-            + " ("
-            + e.getSQLState()
-            + ")";
+        : "Instance '" + instance + "': " + SqlErrors.describe(e);
   }
 
   /**
@@ -493,7 +396,7 @@ public final class Database implements AutoCloseable {
 
   /** Returns a status message if the database is refusing work for a reason such as a full disk. */
   public Optional<String> refusal() {
-    return membership.isReplicationStalled()
+    return watch.isReplicationStalled()
         ? Optional.of("The database cannot take writes: " + Replication.STALL_AND_REMEDY + ".")
         : refusals.latest().map(Refusal::message);
   }
@@ -501,6 +404,15 @@ public final class Database implements AutoCloseable {
   /** Describes the primary that this server last connected to. */
   public String primary() {
     return primaries.describe();
+  }
+
+  boolean hasStandbys() {
+    return watch.hasStandbys();
+  }
+
+  /** Returns the locks for which calls must not wait. Does not block. */
+  public LongLocks longLocks() {
+    return watch.longLocks();
   }
 
   /** Returns the number of sessions that block requests. Does not block. */
@@ -512,7 +424,6 @@ public final class Database implements AutoCloseable {
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>(watch.warnings());
     warnings.addAll(primaries.warnings());
-    warnings.addAll(membership.leaseWarnings());
     membership.loginFailure().ifPresent(warnings::add);
     return warnings;
   }
@@ -537,10 +448,10 @@ public final class Database implements AutoCloseable {
         pool.getHikariPoolMXBean().softEvictConnections();
       }
       membership.refresh();
-      membership.lendConnection(watch::observe);
+      membership.lendToWatch();
     } catch (DatabaseException e) {
       outage = e;
-      watch.forgetSessions();
+      watch.forgetSessions(e);
       if (e.isSchemaMissing()) {
         return e;
       }
@@ -548,7 +459,7 @@ public final class Database implements AutoCloseable {
     if (outage != null && isPoolUsable(outage)) {
       outage = null;
     }
-    return outage;
+    return refusals.explain(outage);
   }
 
   /** A session that began read-only stays so after the database's or role's default is reset. */

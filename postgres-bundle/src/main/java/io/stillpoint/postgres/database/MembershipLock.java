@@ -7,15 +7,15 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 import org.postgresql.jdbc.PgConnection;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Registers this server as a user of a database by holding a shared advisory lock on a dedicated
@@ -32,6 +32,8 @@ import org.postgresql.jdbc.PgConnection;
  * <p>Thread-safe. The instance's thread calls {@link #refresh} periodically.
  */
 public final class MembershipLock implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MembershipLock.class);
+
   private static final int VALIDATION_TIMEOUT_SECONDS = 1;
 
   /** Must exceed the two 3 s lock waits that joining can involve. */
@@ -56,11 +58,10 @@ public final class MembershipLock implements AutoCloseable {
   private final Address address;
   private final @Nullable EpochMark mark;
   private final LeaseRenewer renewer;
-  private final StalledSessions stalledSessions;
+  private final DatabaseWatch watch;
   private final String channel;
   private final AtomicBoolean notifyRequested = new AtomicBoolean();
   private final AtomicBoolean notified = new AtomicBoolean();
-  private volatile Replication replication = Replication.ASYNCHRONOUS;
   private @Nullable Connection connection;
   private volatile Optional<String> loginFailure = Optional.empty();
 
@@ -81,12 +82,16 @@ public final class MembershipLock implements AutoCloseable {
   private boolean closed;
 
   private MembershipLock(
-      ConnectionFactory factory, Address address, @Nullable EpochMark mark, LeaseRenewer renewer) {
+      ConnectionFactory factory,
+      Address address,
+      @Nullable EpochMark mark,
+      LeaseRenewer renewer,
+      DatabaseWatch watch) {
     this.factory = factory;
     this.address = address;
     this.mark = mark;
     this.renewer = renewer;
-    stalledSessions = new StalledSessions(address);
+    this.watch = watch;
     channel = "stillpoint:" + address.schema();
   }
 
@@ -97,9 +102,13 @@ public final class MembershipLock implements AutoCloseable {
    * @throws DatabaseException if the database is unreachable or the mark cannot be read or written
    */
   static MembershipLock join(
-      ConnectionFactory factory, Address address, @Nullable EpochMark mark, LeaseRenewer renewer)
+      ConnectionFactory factory,
+      Address address,
+      @Nullable EpochMark mark,
+      LeaseRenewer renewer,
+      DatabaseWatch watch)
       throws DatabaseException {
-    MembershipLock membership = new MembershipLock(factory, address, mark, renewer);
+    MembershipLock membership = new MembershipLock(factory, address, mark, renewer, watch);
     membership.refresh();
     membership.followLogin();
     return membership;
@@ -122,19 +131,9 @@ public final class MembershipLock implements AutoCloseable {
     return session.isTrue(HAS_OTHER_HOLDER, backendPid);
   }
 
-  /** Returns whether synchronous standbys were configured at the latest refresh. */
-  boolean hasStandbys() {
-    return replication != Replication.ASYNCHRONOUS;
-  }
-
-  /** Returns whether commits were stuck waiting for a standby at the latest refresh. */
-  boolean isReplicationStalled() {
-    return replication == Replication.STALLED;
-  }
-
   /**
-   * Reacquires the lock if the connection was lost or the primary replaced, then ends {@link
-   * StalledSessions}, and sends and receives notifications.
+   * Reacquires the lock if the connection was lost or the primary replaced, then sends and receives
+   * notifications.
    */
   synchronized void refresh() throws DatabaseException {
     try {
@@ -160,18 +159,12 @@ public final class MembershipLock implements AutoCloseable {
           notified.set(true);
         }
       }
-      replication = Replication.read(connection);
-      stalledSessions.endExpired(connection);
       exchangeNotifications(connection);
       Objects.requireNonNull(renewal).postpone();
     } catch (NoPrimaryException e) {
       factory.restrictPool(null);
       throw SqlErrors.connectionFailure(e, address);
     } catch (SQLException e) {
-      if (isReplicationStalled()) {
-        // The pool may still work, and nothing else would tell it that the standby is back.
-        replication = Replication.SYNCHRONOUS;
-      }
       throw SqlErrors.connectionFailure(e, address);
     }
   }
@@ -199,6 +192,11 @@ public final class MembershipLock implements AutoCloseable {
         disconnect();
         connection = current;
         renewal = renewer.start(current.unwrap(PgConnection.class));
+        LOG.info(
+            "The login for the {} has changed from {} to {}.",
+            address.location(),
+            previous,
+            current.getMetaData().getUserName());
         notified.set(true);
       }
       login = current.getMetaData().getUserName();
@@ -219,15 +217,14 @@ public final class MembershipLock implements AutoCloseable {
     return loginFailure;
   }
 
-  /** Returns what keeps this server from ending a silent one's sessions. Does not block. */
-  List<String> leaseWarnings() {
-    return stalledSessions.warnings();
-  }
-
-  /** Runs queries that wait for no lock on the dedicated connection, if it is open. */
-  synchronized void lendConnection(Consumer<Connection> queries) {
-    if (connection != null) {
-      queries.accept(connection);
+  /** Lets the watch run its check on the dedicated connection, if that is open. */
+  synchronized void lendToWatch() throws DatabaseException {
+    try {
+      if (connection != null) {
+        watch.observe(connection);
+      }
+    } catch (SQLException e) {
+      throw SqlErrors.connectionFailure(e, address);
     }
   }
 
@@ -265,13 +262,11 @@ public final class MembershipLock implements AutoCloseable {
         // Joining can take long, or fail. The earlier database must not serve meanwhile.
         factory.restrictPool(null);
       }
-      stalledSessions.endExpired(candidate);
+      watch.prepareToCommit(candidate);
       statement.execute("SET lock_timeout = 3000");
       OwnerRole.requireAccess(candidate, address);
       lockedRelation = lockRelation(candidate);
       requireReadable(candidate);
-      replication = Replication.read(candidate);
-      replication.requireNotStalled(address);
       backendPid = SessionPooling.backendPid(candidate);
       boolean alone = isTrue(statement, "SELECT pg_try_advisory_lock" + LOCK);
       // Blocks while another server holds the exclusive lock to raise the epoch.

@@ -33,7 +33,7 @@ public record SessionLease(Duration duration) {
    * Returns the limit of one lock wait, after which a live server tries again. Without it, the
    * waiting sessions of a silent server would get a lock in turn, and each keep it for a lease.
    */
-  private Duration lockWait() {
+  Duration lockWait() {
     return duration.multipliedBy(2).dividedBy(5);
   }
 

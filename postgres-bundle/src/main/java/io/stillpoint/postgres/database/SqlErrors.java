@@ -48,6 +48,13 @@ public final class SqlErrors {
     return e.getSQLState() == null ? "" : e.getSQLState();
   }
 
+  /** PostgreSQL's own text for a call that ran out of time blames a "user request". */
+  static String describe(SQLException e) {
+    return QUERY_CANCELED.equals(state(e))
+        ? "the statement was canceled at its deadline, or by an administrator (57014); health:check names any session that blocks requests"
+        : "the database reported " + e.getMessage() + " (" + e.getSQLState() + ")";
+  }
+
   /** Returns whether the connection was lost, leaving the outcome of its statement unknown. */
   public static boolean isConnectionLost(SQLException e) {
     return state(e).startsWith("08") || SHUTDOWN.contains(state(e));
@@ -206,7 +213,8 @@ public final class SqlErrors {
               + address.location()
               + " is unreachable ("
               + e.getMessage()
-              + "): start it or check the network. The instance reconnects automatically.",
+              + "): start it or check the network. If it has stopped by itself, its log has the"
+              + " cause, such as a full disk under the WAL. The instance reconnects automatically.",
           true,
           e);
     }

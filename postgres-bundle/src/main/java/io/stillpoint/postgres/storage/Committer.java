@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Database;
+import io.stillpoint.postgres.database.LongLocks;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.RequestBatcher;
 import io.stillpoint.support.concurrent.Stages;
@@ -13,10 +14,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +34,8 @@ import java.util.stream.Collectors;
  *
  * <p>A group cannot skip a row that another program has locked, and times out instead. Later writes
  * of that row therefore form groups of their own, until one gets through. So do batches whose
- * stripe stays busy, which would cost each group that they join a round trip. Thread-safe.
+ * stripe stays busy, which would cost each group that they join a round trip. Once the lock is one
+ * of the {@link LongLocks}, such batches are refused. Thread-safe.
  */
 final class Committer {
   /**
@@ -63,8 +63,6 @@ final class Committer {
   /** Each attempt at a locked row occupies a connection for the whole lock timeout. */
   private static final long LOCKED_ROW_DELAY_MILLIS = 3L * GroupWriter.LOCK_TIMEOUT_MILLIS;
 
-  private static final int MAX_LOCKED_ROWS = 10_000;
-
   private final Supplier<Database> database;
   private final Executor executor;
   private final Semaphore lockWaiters;
@@ -75,7 +73,7 @@ final class Committer {
   /** Batches that lock whole tables exclude each other, so they queue here without a connection. */
   private final RequestBatcher<PendingBatch> largeBatches;
 
-  private final Set<Object> lockedRows = ConcurrentHashMap.newKeySet();
+  private final LockedRows lockedRows = new LockedRows();
   private final RequestBatcher<PendingBatch> blockedBatches;
 
   /**
@@ -108,9 +106,12 @@ final class Committer {
   }
 
   private void enqueue(PendingBatch pending) {
+    if (refuseIfLocked(pending)) {
+      return;
+    }
     if (pending.waitingMode() == LockStripes.Mode.WHOLE_TABLE) {
       largeBatches.submit(pending);
-    } else if (pending.skips() > SKIPS_UNTIL_BLOCKED || hasLockedRow(pending)) {
+    } else if (pending.skips() > SKIPS_UNTIL_BLOCKED || lockedRows.containsAny(pending)) {
       blockedBatches.submit(pending);
     } else if (GroupStatement.accepts(pending)
         && groups.isIdleBeside(pending.groupKey(), mixedGroups.isBusy() ? 0 : UNMIXED_TABLES)) {
@@ -120,8 +121,21 @@ final class Committer {
     }
   }
 
-  private boolean hasLockedRow(PendingBatch pending) {
-    return !lockedRows.isEmpty() && pending.rows().anyMatch(lockedRows::contains);
+  /**
+   * Completes a batch as not applied if it would wait for a long lock, and returns whether it did.
+   */
+  private boolean refuseIfLocked(PendingBatch pending) {
+    try {
+      LongLocks locks = database.get().longLocks();
+      if (!locks.isEmpty()) {
+        pending.requireFree(locks);
+        lockedRows.requireFree(pending, locks);
+      }
+      return false;
+    } catch (TransientException e) {
+      pending.outcome().complete(new CommitOutcome.Transient(Failures.message(e)));
+      return true;
+    }
   }
 
   private void writeMixed(List<PendingBatch> waiting) {
@@ -171,7 +185,12 @@ final class Committer {
    * Makes one attempt, limited by the group's earliest deadline, and completes or reschedules each
    * batch.
    */
-  private void write(List<PendingBatch> group, LockStripes.Mode mode) {
+  private void write(List<PendingBatch> waiting, LockStripes.Mode mode) {
+    List<PendingBatch> group = new ArrayList<>(waiting);
+    group.removeIf(this::refuseIfLocked);
+    if (group.isEmpty()) {
+      return;
+    }
     Deadline earliest = RequestBatcher.earliestDeadline(group);
     Map<PendingBatch, CommitOutcome> outcomes;
     try {
@@ -192,8 +211,8 @@ final class Committer {
         // Another batch's deadline ended the attempt.
         enqueue(pending);
       } else {
-        if (outcome instanceof CommitOutcome.Applied && !lockedRows.isEmpty()) {
-          pending.rows().forEach(lockedRows::remove);
+        if (outcome instanceof CommitOutcome.Applied) {
+          lockedRows.remove(pending);
         }
         pending.outcome().complete(outcome);
       }
@@ -211,10 +230,7 @@ final class Committer {
           .sorted(Comparator.comparingLong(pending -> pending.deadline().nanoTime() - now))
           .forEachOrdered(pending -> write(List.of(pending), mode));
     } else if (failure instanceof GroupWriter.LockTimeoutException) {
-      if (lockedRows.size() > MAX_LOCKED_ROWS) {
-        lockedRows.clear();
-      }
-      group.get(0).rows().forEach(lockedRows::add);
+      lockedRows.add(group.get(0));
       group.get(0).recordSkip();
       awaitLocks(group.get(0));
     } else {
@@ -232,6 +248,9 @@ final class Committer {
   }
 
   private void awaitLocks(PendingBatch pending) {
+    if (refuseIfLocked(pending)) {
+      return;
+    }
     if (lockWaiters.tryAcquire()) {
       var unused =
           Stages.call(
@@ -248,7 +267,7 @@ final class Committer {
                   });
     } else {
       long delay =
-          hasLockedRow(pending) && pending.skips() > SKIPS_BEFORE_WAITING
+          lockedRows.containsAny(pending) && pending.skips() > SKIPS_BEFORE_WAITING
               ? LOCKED_ROW_DELAY_MILLIS
               : Math.min(pending.skips(), MAX_RETRY_DELAY_MILLIS);
       CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS, Runnable::run)

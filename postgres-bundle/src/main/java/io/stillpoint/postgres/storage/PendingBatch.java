@@ -7,13 +7,15 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.postgres.catalog.Relation;
+import io.stillpoint.postgres.database.LongLocks;
+import io.stillpoint.postgres.database.LongLocks.Access;
 import io.stillpoint.support.concurrent.RequestBatcher;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /** A batch that awaits its outcome. One thread at a time works on it. */
 final class PendingBatch implements RequestBatcher.Request {
@@ -57,9 +59,21 @@ final class PendingBatch implements RequestBatcher.Request {
     return changes;
   }
 
-  /** Identifies the rows that the batch changes, across tables. */
-  Stream<Object> rows() {
-    return changes.stream().map(row -> List.of(row.stripe(), row.key()));
+  /** Throws {@code TransientException} if one of the locks conflicts with the batch's own. */
+  void requireFree(LongLocks locks) {
+    boolean wholeTable = waitingMode() == LockStripes.Mode.WHOLE_TABLE;
+    for (TableRevision table : tables) {
+      locks.requireFree(Access.WRITE_RELATION, Relation.items(table.table()));
+      locks.requireFree(advisory(wholeTable), Long.toString(LockStripes.tableLock(table.table())));
+    }
+    for (RowChange row : changes) {
+      locks.requireFree(Access.WRITE_RELATION, row.relation().name());
+      locks.requireFree(advisory(row.needsExclusiveLock()), Long.toString(row.stripe()));
+    }
+  }
+
+  private static Access advisory(boolean exclusive) {
+    return exclusive ? Access.EXCLUSIVE_ADVISORY : Access.SHARED_ADVISORY;
   }
 
   CompletableFuture<CommitOutcome> outcome() {

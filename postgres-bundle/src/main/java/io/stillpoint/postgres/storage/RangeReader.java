@@ -18,7 +18,6 @@ import io.stillpoint.support.segment.SegmentIndexer;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +75,7 @@ final class RangeReader {
     SegmentIndex index = new SegmentIndex(Relation.of(request.table().table(), request.space()));
     KeyRange.Segment segment = request.range().segment();
     if (segment == null
-        || !reader.readFenced(List.of(request.table()), index::isComplete, deadline)) {
+        || !reader.readFenced(request.table(), request.space(), index::isComplete, deadline)) {
       return Optional.empty();
     }
     return Optional.of(page(request, SegmentIndexer.buckets(segment), deadline));
@@ -91,7 +90,8 @@ final class RangeReader {
       long limit = rows;
       Scan scan =
           reader.readFenced(
-              List.of(request.table()),
+              request.table(),
+              request.space(),
               session -> scan(session, request, buckets, limit),
               deadline);
       if (scan instanceof Scan.Complete complete) {

@@ -6,7 +6,6 @@ import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.postgres.database.Database;
-import io.stillpoint.postgres.database.UndefinedRelationException;
 import io.stillpoint.support.concurrent.BlockingCalls;
 import io.stillpoint.support.concurrent.RequestBatcher;
 import java.util.Collections;
@@ -92,7 +91,7 @@ final class RangeRouter {
     EntryReader reader = new EntryReader(database.get());
     Optional<Page> capped =
         uniformSpaces.contains(space)
-            ? reader.readFenced(List.of(space.table()), scan::read, deadline)
+            ? reader.readFenced(space.table(), space.space(), scan::read, deadline)
             : Optional.empty();
     Page page = capped.orElseGet(() -> new RangeReader(reader).page(scan.request(), deadline));
     uniformSpaces.set(space, scan.fits(page));
@@ -111,13 +110,15 @@ final class RangeRouter {
     List<ShortRange> ranges = reads.stream().map(PendingRead::query).toList();
     List<Optional<Page>> pages;
     try {
+      RangeRequest first = ranges.get(0).request();
       pages =
-          database
-              .get()
-              .read(
+          new EntryReader(database.get())
+              .readFenced(
+                  first.table(),
+                  first.space(),
                   session -> ShortRange.read(session, ranges),
                   RequestBatcher.earliestDeadline(reads));
-    } catch (StorageException | UndefinedRelationException e) {
+    } catch (StorageException e) {
       // Each read gets its own result or error below.
       pages = Collections.nCopies(reads.size(), Optional.empty());
     }

@@ -49,7 +49,8 @@ final class SpaceSizeEstimator {
   /** Blocks, and fails like {@link EntryReader#readFenced}. */
   SpaceSize measure(EntryReader reader, Deadline deadline) {
     return reader.readFenced(
-        List.of(table),
+        table,
+        space,
         session -> {
           EntryQuery fence = new EntryQuery(List.of(table), false);
           fence.addRequiredSpace(table.table(), space);

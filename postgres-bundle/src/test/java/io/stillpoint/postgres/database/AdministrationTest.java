@@ -56,7 +56,7 @@ class AdministrationTest {
     server.query("ALTER ROLE app SET client_min_messages = error");
     try (Database database = open()) {
       requireStandby("nobody");
-      await(() -> database.checkOutage() == null && database.membership().hasStandbys());
+      await(() -> database.checkOutage() == null && database.hasStandbys());
 
       var outcome = CompletableFuture.supplyAsync(() -> write(database));
       await(() -> !server.query("SELECT pg_cancel_backend(pid)" + WAITERS).isEmpty());

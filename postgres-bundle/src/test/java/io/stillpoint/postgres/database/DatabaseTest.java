@@ -252,7 +252,7 @@ class DatabaseTest {
         statement.execute("ALTER SYSTEM SET synchronous_standby_names = 'nobody'");
         statement.execute("SELECT pg_reload_conf()");
         Deadline deadline = defaultDeadline();
-        while (!replicated.membership().hasStandbys() && !deadline.hasPassed()) {
+        while (!replicated.hasStandbys() && !deadline.hasPassed()) {
           assertNull(replicated.checkOutage());
         }
         // PostgreSQL processes reload their settings asynchronously, so early writes may not wait.

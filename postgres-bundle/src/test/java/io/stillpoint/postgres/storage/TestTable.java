@@ -36,13 +36,16 @@ import java.util.concurrent.Future;
 final class TestTable implements AutoCloseable {
   private final String database = TestServer.createDatabase();
 
-  /** The long lease keeps the lock waits that tests arrange from being interrupted. */
-  private final RunningInstance running =
-      RunningInstance.serving(TestAddresses.of(database).withSessionLease(Duration.ofHours(1)));
-
+  private final RunningInstance running;
   final StoredTable table;
 
+  /** The long lease keeps the lock waits that tests arrange from being interrupted. */
   TestTable() {
+    this(Duration.ofHours(1));
+  }
+
+  TestTable(Duration lease) {
+    running = RunningInstance.serving(TestAddresses.of(database).withSessionLease(lease));
     Set<Integer> spaces = new HashSet<>(Spaces.FIXED);
     spaces.add(Spaces.FIRST_INDEX);
     table =

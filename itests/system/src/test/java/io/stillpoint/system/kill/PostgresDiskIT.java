@@ -72,7 +72,7 @@ class PostgresDiskIT {
     Path ballast = fill("wal");
     server.steps.retryUntil(
         "PostgreSQL has given up", () -> !puts.tryPut() && !postgres.isRunning());
-    server.awaitReport("is unreachable");
+    server.awaitReport("a full disk under the WAL");
 
     Files.delete(ballast);
     postgres.start();
