@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.fixtures.postgres.ReplicatedPair;
 import io.stillpoint.tck.history.load.SdkClient;
 import io.stillpoint.tck.history.load.WorkloadSchema;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -127,6 +128,9 @@ class LongLocksIT {
             return false;
           });
       assertEquals(Set.of(503), statuses);
+      Path log = server.process.data().resolve("log/stillpoint.log");
+      String refusal = items.substring(items.indexOf('.') + 1) + " is locked by the session";
+      Workloads.await("the log names the lock", () -> Files.readString(log).contains(refusal));
       server.awaitReport("has blocked requests");
     } finally {
       clients.shutdown();
