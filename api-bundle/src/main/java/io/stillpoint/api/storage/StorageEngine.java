@@ -53,7 +53,9 @@ public interface StorageEngine {
   /**
    * Creates an empty LIVE table. A retry with the same ID returns the table's current record.
    *
-   * @throws io.stillpoint.api.error.TableInUseException if another table has this account and name
+   * @throws io.stillpoint.api.error.TableInUseException if another table has this account and name,
+   *     or if the backend has rolled back an interrupted attempt, whose ID then needs a higher
+   *     {@link NewTable#revision}
    * @throws io.stillpoint.api.error.OutcomeUnknownException if the table may have been created
    */
   StoredTable create(NewTable table, Deadline deadline);

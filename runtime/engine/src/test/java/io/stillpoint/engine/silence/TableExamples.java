@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
@@ -72,7 +73,24 @@ final class TableExamples {
     NewTable table = SampleTable.define(Shape.INDEXED);
     return new Steps(
         () -> victim.storage.create(table, deadline()),
-        () -> use(scene.survivor, scene.survivor.storage.create(table, deadline()), List.of()));
+        () -> use(scene.survivor, createAgain(scene.survivor, table), List.of()));
+  }
+
+  /** Like the engine, uses a higher revision if the backend has rolled the first attempt back. */
+  private static StoredTable createAgain(Peer server, NewTable table) {
+    try {
+      return server.storage.create(table, deadline());
+    } catch (TableInUseException e) {
+      NewTable later =
+          new NewTable(
+              table.id(),
+              table.account(),
+              table.name(),
+              table.spaces(),
+              table.document(),
+              System.currentTimeMillis());
+      return server.storage.create(later, deadline());
+    }
   }
 
   /** The reply exceeds the sockets' buffers, so the database cannot finish sending it. */
