@@ -126,8 +126,9 @@ class SessionLeaseTest {
 
   @Test
   void liveServerKeepsItsCursorAndMembership() throws Exception {
-    try (Database live = open(address);
-        Database other = open(address);
+    Duration lease = SessionLease.DEFAULT.duration();
+    try (Database live = open(address.withSessionLease(lease));
+        Database other = open(address.withSessionLease(lease));
         PinnedConnection snapshot = live.pin(deadline())) {
       snapshot.clearDeadline();
       snapshot.session().beginSnapshot();
@@ -136,7 +137,7 @@ class SessionLeaseTest {
       ResultSet cursor = select.executeQuery();
       assertTrue(cursor.next());
       Sql.queryText(
-          connect(address.withSessionLease(LEASE.plusSeconds(2))), "SELECT pg_advisory_lock(2)");
+          connect(address.withSessionLease(lease.plusSeconds(2))), "SELECT pg_advisory_lock(2)");
       await(() -> other.checkOutage() == null && heldLocks() == 0, "a longer lease expires");
       assertTrue(cursor.next());
       assertEquals(2, cursor.getInt(1));
