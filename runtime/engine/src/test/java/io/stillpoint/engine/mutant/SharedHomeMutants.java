@@ -27,8 +27,8 @@ final class SharedHomeMutants {
                 "")
             .edit(
                 "postgres/database/StalledSessions.java",
-                "endIfStillExpired(connection, session.pid());",
-                ""),
+                "!recentlyWorking.containsKey(session.pid())",
+                "false"),
         Mutant.ofEngine(
                 "lets a slow server recreate a deleted table",
                 SHARED + "slowServerDoesNotRecreateDeletedTable",
