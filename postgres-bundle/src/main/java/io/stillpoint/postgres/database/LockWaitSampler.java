@@ -90,13 +90,13 @@ final class LockWaitSampler {
   private final String database;
 
   /** When a lock counts as long. That is known before the first waits for it time out. */
-  private final Duration patience;
+  private final Duration longLockAge;
 
   private Map<Transaction, Blocker> known = Map.of();
 
   LockWaitSampler(Address address) {
     database = address.database();
-    patience = Collections.max(List.of(MIN_BLOCKING, address.lease().lockWait().dividedBy(2)));
+    longLockAge = Collections.max(List.of(MIN_BLOCKING, address.lease().lockWait().dividedBy(2)));
   }
 
   /** Reads {@code pg_locks} only if there is a reason, because that briefly stops all locking. */
@@ -104,7 +104,8 @@ final class LockWaitSampler {
     // Few requests wait in the database, so they would not reveal all sessions of a silent server.
     IntStream silentWriters =
         sessions.stream()
-            .filter(each -> each.transaction() != null && each.isSilentFor(patience.dividedBy(4)))
+            .filter(
+                each -> each.transaction() != null && each.isSilentFor(longLockAge.dividedBy(4)))
             .mapToInt(Activity::pid);
     int[] suspects = IntStream.concat(pids(known), silentWriters).toArray();
     if (suspects.length == 0 && sessions.stream().noneMatch(Activity::awaitsLock)) {
@@ -112,7 +113,7 @@ final class LockWaitSampler {
     }
     List<String> warnings = followBlockers(connection, suspects);
     Map<Transaction, Blocker> lasting = new HashMap<>(known);
-    lasting.values().removeIf(blocker -> !blocker.isKnownFor(patience));
+    lasting.values().removeIf(blocker -> !blocker.isKnownFor(longLockAge));
     lasting.keySet().removeIf(transaction -> belongsToLiveServer(transaction, sessions));
     return new Findings(
         warnings, lasting.isEmpty() ? LongLocks.NONE : readLocks(connection, lasting));
@@ -122,7 +123,7 @@ final class LockWaitSampler {
   private boolean belongsToLiveServer(Transaction transaction, List<Activity> sessions) {
     return sessions.stream()
         .filter(each -> each.pid() == transaction.pid())
-        .anyMatch(each -> each.state() != State.OUT_OF_REACH && !each.isSilentFor(patience));
+        .anyMatch(each -> each.state() != State.OUT_OF_REACH && !each.isSilentFor(longLockAge));
   }
 
   /** Updates {@link #known}, and returns the warnings. */
