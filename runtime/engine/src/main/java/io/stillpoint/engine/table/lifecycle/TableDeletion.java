@@ -329,13 +329,13 @@ final class TableDeletion {
   }
 
   /**
-   * Returns whether a table awaits its last archiving, but has lost its registration in a restore
-   * of the metadata store. No archiver reaches it, so it is left to {@code recover}.
+   * Returns whether a table awaits its last archiving, but a restore has taken its registration or
+   * brought back an outdated copy. No archiver reaches it, so it is left to {@code recover}.
    */
   private boolean cannotBeArchived(TableIntent intent, Deadline deadline) {
     TableDefinition definition = intent.definition();
     return ChangeLogSettings.of(definition).hasRecovery()
-        && registration(intent).isEmpty()
+        && registration(intent).flatMap(row -> locator.locate(row, deadline)).isEmpty()
         && locator.describe(intent.instance(), intent.table(), deadline).isPresent();
   }
 
