@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests what an instance leaves in its databases, in both layouts. */
 @Tag("RT-12")
 class StoredFormatTest {
-  private static final String TO_FORMAT_6 = "UPDATE stillpoint.migrations SET version = 6";
+  private static final String TO_FORMAT_7 = "UPDATE stillpoint.migrations SET version = 7";
 
   /** Includes the transaction IDs, which reveal even a write that changes no value. */
   private static final String CONTENTS =
@@ -76,7 +76,7 @@ class StoredFormatTest {
   @Test
   void doesNotRejoinDatabaseThatWasRestoredInEarlierFormat() throws SQLException {
     try (RunningInstance running = RunningInstance.serving(settings, StepListener.NONE)) {
-      TestServer.execute(data, TO_FORMAT_6);
+      TestServer.execute(data, TO_FORMAT_7);
       List<String> before = query(CONTENTS);
       TestServer.endSessions(data);
       awaitRefusal(running, data);
@@ -113,7 +113,7 @@ class StoredFormatTest {
     try (RunningInstance running = RunningInstance.serving(settings, StepListener.NONE)) {
       createTable(running);
     }
-    TestServer.execute(database, TO_FORMAT_6);
+    TestServer.execute(database, TO_FORMAT_7);
     List<String> before = query(CONTENTS);
     try (RunningInstance running = RunningInstance.start(settings)) {
       awaitRefusal(running, database);
@@ -126,7 +126,7 @@ class StoredFormatTest {
   private static void awaitRefusal(RunningInstance running, String database) {
     String reason = running.await(InstanceStatus.FAILED);
     assertTrue(
-        reason.contains(database) && reason.contains("earlier build of Stillpoint (format 6)"),
+        reason.contains(database) && reason.contains("earlier build of Stillpoint (format 7)"),
         reason);
   }
 

@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param owner for a change in a {@linkplain Spaces#isDerived derived space}, the key of the entry
  *     that it derives from: an item of the same table, or another entry that the batch changes.
  *     Defaults to {@code key}. A backend may lock the owner instead of the derived entry, so all
- *     changes to one derived entry must name the same owner. A check in another space may also name
- *     an owner, if only batches that change the owner put the checked entry. A backend may then
- *     ignore a concurrent delete of that entry
+ *     changes to one derived entry must name the same owner. Only a delete that expects a write ID
+ *     may name another: it never removes a newer version, but may succeed beside that entry's other
+ *     deletes. A check in another space may also name an owner, if only batches that change the
+ *     owner put the checked entry. A backend may then ignore a concurrent delete of that entry
  */
 public record Change(
     TableId table,

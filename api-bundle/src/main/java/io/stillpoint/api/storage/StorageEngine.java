@@ -152,7 +152,7 @@ public interface StorageEngine {
    * an optimistic write has repeatedly lost to concurrent writers.
    *
    * @param tables the expected revision of every table that the keys refer to
-   * @param keys distinct keys
+   * @param keys distinct keys. To guard a derived entry, lock its {@linkplain Change#owner owner}
    * @param deadline when the lock expires; the engine requests one second
    * @return empty if the backend does not support locks
    * @throws io.stillpoint.api.error.TransientException if the keys stay locked until the deadline
@@ -176,8 +176,8 @@ public interface StorageEngine {
 
   /**
    * Like {@link #load}, but loads items together with their derived entries. A failure must not
-   * leave a derived entry without its item. A backend that locks {@linkplain Change#owner owners}
-   * must override this method.
+   * leave a derived entry without its item. A backend whose loads lock {@linkplain Change#owner
+   * owners} must override this method.
    */
   default void loadItems(TableRevision table, List<LoadedItem> items, Deadline deadline) {
     Map<Integer, List<Entry>> derived = new TreeMap<>();

@@ -120,7 +120,7 @@ final class Migrations {
           WRITE_ITEMS);
 
   /** The first creates the schema. Lower versions belong to builds whose databases are refused. */
-  private static final List<Migration> ALL = List.of(new Migration(7, INITIAL_SCHEMA));
+  private static final List<Migration> ALL = List.of(new Migration(8, INITIAL_SCHEMA));
 
   private Migrations() {}
 

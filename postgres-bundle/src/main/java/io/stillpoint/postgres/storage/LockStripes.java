@@ -1,9 +1,9 @@
 package io.stillpoint.postgres.storage;
 
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.postgres.catalog.Relation;
-import io.stillpoint.postgres.catalog.StoredKey;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.postgres.database.Sql;
 import java.sql.PreparedStatement;
@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
 
 /**
  * Locks the keys of a batch with transaction-level advisory locks. Row locks are not enough,
@@ -23,6 +24,10 @@ import java.util.stream.Collectors;
  * <p>Each key hashes to one of its table's stripes. A change that depends on the current entry (an
  * expectation, a request for the old entry, a delete) locks its stripe exclusively. An
  * unconditional put takes a shared lock. A hash collision only causes extra waiting.
+ *
+ * <p>A lock's ID has 32 bits for the table and 32 for the stripe. Stripe 0 is the table-wide lock,
+ * which every writer takes. All servers must compute the same IDs, so a change to them needs a new
+ * schema version.
  */
 final class LockStripes {
   /** How a transaction takes its locks. */
@@ -58,9 +63,6 @@ final class LockStripes {
           + " WHEN s.exclusive THEN NOT pg_try_advisory_xact_lock(s.id)"
           + " ELSE NOT pg_try_advisory_xact_lock_shared(s.id) END;";
 
-  /** The number of stripes per table. Stripe 0 is the table-wide lock, which every writer takes. */
-  private static final int COUNT = 1 << 12;
-
   /**
    * A batch with more stripes locks its tables exclusively instead, because PostgreSQL's lock table
    * holds only a few thousand locks for all sessions.
@@ -73,12 +75,11 @@ final class LockStripes {
    */
   private final Map<Long, Boolean> locks = new TreeMap<>();
 
-  static long keyLock(TableId table, Relation relation, StoredKey key) {
-    // All servers must compute the same stripe, so use only hash codes that the Java specification
-    // defines.
-    int hash = 31 * (31 * key.hashCode() + relation.name().hashCode()) + relation.prefix();
-    hash ^= hash >>> 16;
-    return tableLock(table) | Math.max(1, hash & (COUNT - 1));
+  /** Returns the ID of a key's stripe. It is the same in every space, as an owner names none. */
+  static long keyLock(TableId table, EntryKey key) {
+    CRC32C hash = new CRC32C();
+    hash.update(key.joined().array());
+    return tableLock(table) | Math.max(1, hash.getValue());
   }
 
   /**
@@ -87,7 +88,7 @@ final class LockStripes {
   static long tableLock(TableId table) {
     long tableHash =
         table.value().getMostSignificantBits() ^ table.value().getLeastSignificantBits();
-    return tableHash & -COUNT;
+    return (long) Long.hashCode(tableHash) << Integer.SIZE;
   }
 
   void add(long stripe, boolean exclusive) {

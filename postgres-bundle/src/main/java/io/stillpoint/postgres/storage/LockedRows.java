@@ -1,6 +1,7 @@
 package io.stillpoint.postgres.storage;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.catalog.StoredKey;
 import io.stillpoint.postgres.database.LongLocks;
 import java.time.Duration;
@@ -17,9 +18,9 @@ final class LockedRows {
   /** A refused row is tried again, because the batch may have waited for another of its rows. */
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
-  private record Row(long stripe, StoredKey key) {
+  private record Row(Relation relation, StoredKey key) {
     static Row of(RowChange change) {
-      return new Row(change.stripe(), change.key());
+      return new Row(change.relation(), change.key());
     }
   }
 

@@ -9,7 +9,6 @@ import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.postgres.catalog.Fence;
-import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.PinnedConnection;
 import io.stillpoint.postgres.database.Session;
@@ -76,8 +75,7 @@ final class PostgresKeyLock implements KeyLock {
     session.begin();
     LockStripes stripes = new LockStripes();
     for (ReadKey key : keys) {
-      Relation relation = Relation.of(key.table(), key.space());
-      stripes.add(LockStripes.keyLock(key.table(), relation, relation.key(key.key())), true);
+      stripes.add(LockStripes.keyLock(key.table(), key.key()), true);
     }
     EntryQuery query = EntryQuery.of(tables, keys);
     stripes.lockAndRead(session, LockStripes.Mode.waitingFor(keys.size()), query);

@@ -1,6 +1,7 @@
 package io.stillpoint.postgres.storage;
 
 import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.WriteId;
@@ -17,21 +18,21 @@ import org.jspecify.annotations.Nullable;
 record RowChange(Change change, WriteId writeId, Relation relation, StoredKey key, long stripe) {
   static RowChange of(Change change, WriteId writeId) {
     Relation relation = Relation.of(change.table(), change.space());
-    StoredKey key = relation.key(change.key());
-    StoredKey locked = consumesOutbox(change) ? relation.key(change.owner()) : key;
-    return new RowChange(
-        change, writeId, relation, key, LockStripes.keyLock(change.table(), relation, locked));
+    long stripe = LockStripes.keyLock(change.table(), guardingKey(change));
+    return new RowChange(change, writeId, relation, relation.key(change.key()), stripe);
   }
 
   /**
-   * Returns whether the change deletes one version of an outbox entry. Consumers exclude each other
-   * by the stripe of their common owner, so a sequencer pass takes one stripe for hundreds of
-   * entries. Producers need not be excluded, because the delete leaves a newer version in place.
+   * Returns the key to lock, which is the {@linkplain Change#owner owner} wherever the contract
+   * allows it. An item's write thus takes one stripe, however many indexes its table has.
+   *
+   * <p>A delete of one version may name another owner than the entry's writer did, as the
+   * sequencer's do. It need not exclude that writer, because its statement matches the write ID and
+   * so leaves a newer version in place.
    */
-  private static boolean consumesOutbox(Change change) {
-    return change.space() == Spaces.PENDING
-        && change.kind() == Change.Kind.DELETE
-        && change.expectation() instanceof Expectation.WrittenBy;
+  private static EntryKey guardingKey(Change change) {
+    boolean guardedByOwner = Spaces.isDerived(change.space()) || change.kind() == Change.Kind.CHECK;
+    return guardedByOwner ? change.owner() : change.key();
   }
 
   /** Returns whether the batch's outcome depends on the current entry. */

@@ -20,7 +20,7 @@ final class MigrationRows {
 
   static List<Row> of(Store store) {
     List<Row> rows = new ArrayList<>();
-    String current = store == Store.SQLITE ? "4" : "7";
+    String current = store == Store.SQLITE ? "4" : "8";
     String migrated = current + "," + MatrixMutants.ADDED_MIGRATION;
     rows.add(
         new Row(

@@ -13,6 +13,7 @@ final class PostgresBatchMutants {
       "io.stillpoint.postgres.storage.LongKeysTest#ordersLongItemKeys";
   private static final String DATABASE = "io.stillpoint.postgres.database.DatabaseTest#";
   private static final String KEY_STAYS_LOCKED = "DDB-11/evaluated";
+  private static final String OWNERS = "io.stillpoint.postgres.storage.OwnerLocksTest#";
   private static final String WAITS = "DDB-5/alter-waits";
   private static final String LOST = "io.stillpoint.postgres.snapshot.LostCommitTest#";
 
@@ -216,13 +217,23 @@ final class PostgresBatchMutants {
                 "return isConnectionLost(e)\n        || state(e).isEmpty()",
                 "return state(e).isEmpty()"),
         Mutant.ofPostgres(
+                "check ignores its owner's lock",
+                OWNERS + "checkOfDeletionNoteSeesOwnersWrite",
+                "NET-1/owner")
+            .edit("storage/RowChange.java", " || change.kind() == Change.Kind.CHECK", ""),
+        Mutant.ofPostgres(
+                "delete of one version removes any",
+                OWNERS + "deleteWithoutOwnerLeavesNewerVersion",
+                "NET-1/version")
+            .edit(
+                "storage/RowChange.java",
+                "change.value(), expectedWriteId())",
+                "change.value(), null)"),
+        Mutant.ofPostgres(
                 "key lock is shared",
                 CONTRACT + "Locks#blocksOtherWritersOnLockedKeys",
                 "DDB-4/locked")
-            .edit(
-                "storage/PostgresKeyLock.java",
-                "relation.key(key.key())), true);",
-                "relation.key(key.key())), false);"),
+            .edit("storage/PostgresKeyLock.java", "key.key()), true);", "key.key()), false);"),
         Mutant.ofPostgres(
                 "load discards a chunk that COPY rejects",
                 CONTRACT + "Ranges#bulkLoadReplacesExistingEntries",

@@ -234,13 +234,17 @@ final class OptimisticCommit {
   }
 
   /**
-   * Locks all keys of a batch in the backend, including index entries, which competing writers also
-   * need. Blocks.
+   * Locks the keys of a batch in the backend, except derived ones, which their owners guard.
+   * Blocks.
    *
    * @return null if the backend has no locks or did not grant them in time
    */
   private @Nullable KeyLock tryLock(Batch batch) {
-    List<ReadKey> keys = batch.changes().stream().map(WritePlan::address).toList();
+    List<ReadKey> keys =
+        batch.changes().stream()
+            .filter(change -> !Spaces.isDerived(change.space()))
+            .map(WritePlan::address)
+            .toList();
     long nanos = Math.min(MAX_LOCK_NANOS, combined.deadline().remainingNanos());
     try {
       return storage
