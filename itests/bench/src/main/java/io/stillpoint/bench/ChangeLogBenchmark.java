@@ -1,7 +1,11 @@
 package io.stillpoint.bench;
 
+import static io.stillpoint.bench.load.Json.json;
+import static io.stillpoint.bench.load.Json.values;
+
 import io.stillpoint.bench.load.BenchTable;
-import io.stillpoint.bench.load.PacedPuts;
+import io.stillpoint.bench.load.Load;
+import io.stillpoint.bench.load.TableStream;
 import io.stillpoint.bench.load.Wrk;
 import io.stillpoint.bench.measure.Contender;
 import io.stillpoint.bench.measure.Goal;
@@ -15,7 +19,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -89,8 +92,8 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
         Contender.timed("stream", LONG_RUN.multipliedBy(2), RUN, time -> updates(true, time)),
         Contender.timed("no stream", LONG_RUN, RUN, time -> updates(false, time)));
     int rate = (int) (updates(true, RUN).value() / 2);
-    try (PacedPuts puts =
-        new PacedPuts(client.endpoint(), CONNECTIONS, rate, ChangeLogBenchmark::timedPut)) {
+    try (Load puts =
+        Load.pacedPuts(client.endpoint(), CONNECTIONS, rate, ChangeLogBenchmark::timedPut)) {
       readLatencyMillis(LONG_RUN); // Warm up.
       report.evaluate(
           Goal.atMost("Request to GetRecords p99 on " + backend, "ms", 250),
@@ -123,8 +126,8 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
       long slowestPut = 0;
       for (int part = 0; part < PAUSES_PER_PERIOD; part++) {
         List<String> iterators = latestIterators();
-        try (PacedPuts puts =
-            new PacedPuts(
+        try (Load puts =
+            Load.pacedPuts(
                 client.endpoint(), STEADY_CONNECTIONS, STEADY_RATE, ChangeLogBenchmark::timedPut)) {
           lagNanos.addAll(readLatencies(iterators, PERIOD.dividedBy(PAUSES_PER_PERIOD)));
           slowestPut = Math.max(slowestPut, puts.takeMaxLatencyMillis());
@@ -257,21 +260,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
   }
 
   List<String> latestIterators() throws Exception {
-    String arn = values("LatestStreamArn", describe()).get(0);
-    List<String> iterators = new ArrayList<>();
-    for (String shard :
-        values(
-            "ShardId", client.call(STREAMS + "DescribeStream", json("{'StreamArn':'%s'}", arn)))) {
-      iterators.addAll(
-          values(
-              "ShardIterator",
-              client.call(
-                  STREAMS + "GetShardIterator",
-                  json(
-                      "{'StreamArn':'%s','ShardId':'%s','ShardIteratorType':'LATEST'}",
-                      arn, shard))));
-    }
-    return iterators;
+    return new TableStream(client, "bench").iterators("LATEST");
   }
 
   private String describe() throws Exception {
@@ -285,17 +274,5 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
         number / PARTITIONS % BenchTable.PER_PARTITION,
         System.nanoTime(),
         "x".repeat(422));
-  }
-
-  private static String json(String template, Object... values) {
-    return String.format(Locale.ROOT, template.replace('\'', '"'), values);
-  }
-
-  private static List<String> values(String member, String json) {
-    return Pattern.compile('"' + member + "\":\"?([^\",}]+)")
-        .matcher(json)
-        .results()
-        .map(match -> match.group(1))
-        .toList();
   }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Parameters;
     description = "Runs a benchmark and checks its goals. See docs/internals/benchmarks.md.",
     abbreviateSynopsis = true,
     sortOptions = false,
-    optionListHeading = "%nOptions of 'workloads':%n")
+    optionListHeading = "%nOptions:%n")
 public final class Main implements Callable<Integer> {
   private interface Benchmark {
     void run(Report report) throws Exception;
@@ -40,6 +41,13 @@ public final class Main implements Callable<Integer> {
 
   @Option(names = "--help", usageHelp = true, hidden = true)
   boolean help;
+
+  @Option(
+      names = "--rows",
+      split = ",",
+      paramLabel = "NAME",
+      description = "For 'network': any of ${COMPLETION-CANDIDATES}. Default: all.")
+  List<NetworkBenchmark.Row> rows = new ArrayList<>(List.of(NetworkBenchmark.Row.values()));
 
   @Mixin final WorkloadOptions workloadOptions = new WorkloadOptions();
 
@@ -54,6 +62,7 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("workloads", report -> new WorkloadBenchmark(workloadOptions, report).run());
     benchmarks.put("sharing", report -> SharingBenchmark.run(workloadOptions, report));
     benchmarks.put("production", report -> new ProductionBenchmark(workloadOptions, report).run());
+    benchmarks.put("network", report -> new NetworkBenchmark(workloadOptions, report).run(rows));
     benchmarks.put("idle", report -> new ManyTablesBenchmark(workloadOptions, report).runIdle());
     benchmarks.put(
         "spread", report -> new ManyTablesBenchmark(workloadOptions, report).runSpread());

@@ -3,7 +3,7 @@ package io.stillpoint.bench;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.bench.load.BenchTable;
 import io.stillpoint.bench.load.BulkLoader;
-import io.stillpoint.bench.load.PacedPuts;
+import io.stillpoint.bench.load.Load;
 import io.stillpoint.bench.measure.Goal;
 import io.stillpoint.bench.server.Client;
 import io.stillpoint.bench.server.Scratch;
@@ -130,7 +130,7 @@ final class MigrationBenchmark {
   private static double highestLag(Report report, Client source, Client target) throws Exception {
     int partitions = ITEMS / BenchTable.PER_PARTITION;
     double highest = 0;
-    try (PacedPuts load = new PacedPuts(source.endpoint(), partitions, 1_000)) {
+    try (Load load = Load.pacedPuts(source.endpoint(), partitions, 1_000)) {
       for (int marker = 0; marker < MARKERS; marker++) {
         BenchTable.put(source, partitions, marker);
         String get =

@@ -32,7 +32,7 @@ record SharingBenchmark(Report report, Backend backend, ServerProcess server, Du
       if (backend != Backend.DYNOXIDE) {
         try (Deployment deployment = new Deployment(backend, options)) {
           report.heading("sharing: %s", backend);
-          Duration time = Duration.ofSeconds(options.seconds);
+          Duration time = options.durationOr(3);
           var benchmark = new SharingBenchmark(report, backend, deployment.start(), time);
           benchmark.scansAndNeighbor();
           benchmark.overload();

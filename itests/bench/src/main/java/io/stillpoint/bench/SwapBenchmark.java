@@ -3,7 +3,7 @@ package io.stillpoint.bench;
 import io.stillpoint.bench.baseline.JdbcCopy;
 import io.stillpoint.bench.load.BenchTable;
 import io.stillpoint.bench.load.BulkLoader;
-import io.stillpoint.bench.load.PacedPuts;
+import io.stillpoint.bench.load.Load;
 import io.stillpoint.bench.measure.Goal;
 import io.stillpoint.bench.measure.Samples;
 import io.stillpoint.bench.server.HeapProbe;
@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  * Swaps a table from SQLite to PostgreSQL and back under 500 puts per second. The round trip runs
  * twice: right after startup, and again once the JIT compiler has warmed up.
  */
-record SwapBenchmark(Report report, ServerProcess server, PacedPuts writer) {
+record SwapBenchmark(Report report, ServerProcess server, Load writer) {
   /** The table size. Lower it with the system property for a quick trial. */
   private static final int ITEMS = Integer.getInteger("stillpoint.bench.items", 1_000_000);
 
@@ -52,7 +52,7 @@ record SwapBenchmark(Report report, ServerProcess server, PacedPuts writer) {
       report.line("JDBC copy: %,.0f/s to PostgreSQL, %,.0f/s to SQLite", toPostgres, toSqlite);
       int partitions = ITEMS / BenchTable.PER_PARTITION;
       try (ServerProcess server = ServerProcess.startOn(folder, HEAP);
-          PacedPuts writer = new PacedPuts(server.client().endpoint(), partitions, PUT_RATE)) {
+          Load writer = Load.pacedPuts(server.client().endpoint(), partitions, PUT_RATE)) {
         SwapBenchmark benchmark = new SwapBenchmark(report, server, writer);
         List<Double> pauses = new ArrayList<>();
         for (String jvm : List.of("cold JVM", "warm JVM")) {

@@ -1,16 +1,12 @@
 package io.stillpoint.bench;
 
-import com.sun.net.httpserver.HttpServer;
 import io.stillpoint.bench.load.BenchTable;
-import io.stillpoint.bench.load.PacedPuts;
+import io.stillpoint.bench.load.Load;
 import io.stillpoint.bench.measure.Goal;
 import io.stillpoint.bench.server.PostgresServer;
 import io.stillpoint.bench.server.Scratch;
 import io.stillpoint.bench.server.ServerProcess;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
+import io.stillpoint.bench.server.TriggerFunction;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,8 +33,8 @@ final class TriggerBenchmark {
 
   void runBusy() throws Exception {
     report.heading("trigger: %,d puts/s of 450 bytes on SQLite with -Xmx128m", RATE);
-    HttpServer function = startFunction();
-    try (Scratch folder = Scratch.create("trigger");
+    try (TriggerFunction function = new TriggerFunction(this::receive);
+        Scratch folder = Scratch.create("trigger");
         ServerProcess server = ServerProcess.startOn(folder, "-Xmx128m")) {
       createTrigger(server, function);
       write(server, WARM_UP_SECONDS);
@@ -49,15 +45,13 @@ final class TriggerBenchmark {
       report.evaluate(
           Goal.atMost("Write to function p99", "ms", 500),
           ChangeLogBenchmark.percentileMillis(delays, 99));
-    } finally {
-      function.stop(0);
     }
   }
 
   void runIdle() throws Exception {
     report.heading("postgres-trigger-idle: a trigger whose table has no more writes");
-    HttpServer function = startFunction();
-    try (Scratch folder = Scratch.create("trigger");
+    try (TriggerFunction function = new TriggerFunction(this::receive);
+        Scratch folder = Scratch.create("trigger");
         PostgresServer postgres = new PostgresServer()) {
       postgres.configureAsHome(folder);
       try (ServerProcess server = ServerProcess.startOn(folder, "")) {
@@ -81,26 +75,18 @@ final class TriggerBenchmark {
             "Reads of the idle table: %d, after %d before (goal 0)".formatted(idle, before),
             before > 0 && idle == 0 && delayNanos.size() == 1);
       }
-    } finally {
-      function.stop(0);
     }
   }
 
-  private void createTrigger(ServerProcess server, HttpServer function) throws Exception {
+  private void createTrigger(ServerProcess server, TriggerFunction function) throws Exception {
     BenchTable.createTable(server.client());
     new ChangeLogBenchmark(report, server.client(), "").setStream(true);
-    server
-        .shell()
-        .run(
-            "trigger:create",
-            "bench",
-            "--url",
-            "http://127.0.0.1:" + function.getAddress().getPort());
+    function.subscribe(server, "bench");
   }
 
   private void write(ServerProcess server, int seconds) throws Exception {
-    try (PacedPuts puts =
-        new PacedPuts(
+    try (Load puts =
+        Load.pacedPuts(
             server.client().endpoint(), CONNECTIONS, RATE, ChangeLogBenchmark::timedPut)) {
       TimeUnit.SECONDS.sleep(seconds);
       puts.throwIfFailed();
@@ -108,24 +94,11 @@ final class TriggerBenchmark {
     }
   }
 
-  private HttpServer startFunction() throws IOException {
-    HttpServer function =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    function.createContext(
-        "/",
-        exchange -> {
-          try (exchange) {
-            String event =
-                new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            long now = System.nanoTime();
-            ChangeLogBenchmark.SENT
-                .matcher(event)
-                .results()
-                .forEach(sent -> delayNanos.add(now - Long.parseLong(sent.group(1))));
-            exchange.sendResponseHeaders(200, -1);
-          }
-        });
-    function.start();
-    return function;
+  private void receive(String event) {
+    long now = System.nanoTime();
+    ChangeLogBenchmark.SENT
+        .matcher(event)
+        .results()
+        .forEach(sent -> delayNanos.add(now - Long.parseLong(sent.group(1))));
   }
 }

@@ -49,11 +49,16 @@ public final class BenchTable {
    * attributes.
    */
   public static void createIndexedTable(Client client) throws IOException, InterruptedException {
+    createIndexedTable(client, "indexed");
+  }
+
+  static void createIndexedTable(Client client, String table)
+      throws IOException, InterruptedException {
     String unused =
         client.call(
             "CreateTable",
             """
-            {"TableName":"indexed","BillingMode":"PAY_PER_REQUEST",
+            {"TableName":"%s","BillingMode":"PAY_PER_REQUEST",
              "AttributeDefinitions":[{"AttributeName":"pk","AttributeType":"S"},{"AttributeName":"sk","AttributeType":"S"},
                                      {"AttributeName":"a","AttributeType":"S"},{"AttributeName":"b","AttributeType":"S"},
                                      {"AttributeName":"v","AttributeType":"S"}],
@@ -63,8 +68,9 @@ public final class BenchTable {
                 "Projection":{"ProjectionType":"ALL"}},
                {"IndexName":"byB","KeySchema":[{"AttributeName":"b","KeyType":"HASH"},{"AttributeName":"v","KeyType":"RANGE"}],
                 "Projection":{"ProjectionType":"ALL"}}]}
-            """);
-    awaitActive(client, "indexed");
+            """
+                .formatted(table));
+    awaitActive(client, table);
   }
 
   /** Creates a table with the key {@code pk} and the vector index {@code near}. */

@@ -7,9 +7,12 @@ import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.cql.Interceptor;
 import io.stillpoint.fixtures.cassandra.CassandraCluster;
 import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a temporary Cassandra node that syncs every write. Methods that need a keyspace use the one
@@ -18,6 +21,15 @@ import java.util.stream.Collectors;
 public final class CassandraServer implements AutoCloseable {
   private final CassandraCluster cluster = CassandraCluster.startForBenchmark();
   private int keyspaceCount;
+
+  /** Null without an added delay. */
+  private @Nullable DelayProxy proxy;
+
+  /** Adds a delay to each round trip of the instances that are configured after this call. */
+  public void addDelay(Duration delay) throws IOException {
+    int port = URI.create("tcp://" + cluster.contactPoints()).getPort();
+    proxy = delay.isZero() ? null : new DelayProxy(port, delay);
+  }
 
   /**
    * Makes a new keyspace the default instance of a Stillpoint server. The home instance stays on
@@ -29,7 +41,10 @@ public final class CassandraServer implements AutoCloseable {
   }
 
   private List<String> configuration() {
-    return cluster.config("main", "bench" + keyspaceCount);
+    String address = proxy == null ? cluster.contactPoints() : "127.0.0.1:" + proxy.port();
+    return cluster.config("main", "bench" + keyspaceCount).stream()
+        .map(line -> line.replace(cluster.contactPoints(), address))
+        .toList();
   }
 
   /** Returns a session that bypasses the backend. This object owns it. */
@@ -56,7 +71,10 @@ public final class CassandraServer implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public void close() throws IOException {
+    if (proxy != null) {
+      proxy.close();
+    }
     cluster.close();
   }
 }

@@ -37,6 +37,13 @@ public final class Client {
     return send("ListTables", "{}").statusCode() == 200;
   }
 
+  /** Sends a GET request, to a path of the endpoint or to any URL. */
+  HttpResponse<String> get(String location) throws IOException, InterruptedException {
+    return http.send(
+        HttpRequest.newBuilder(endpoint.resolve(location)).timeout(TIMEOUT).build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+
   /**
    * Sends a request and returns the response body. A Streams operation needs its target prefix.
    *

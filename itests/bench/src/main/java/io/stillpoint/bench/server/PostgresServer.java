@@ -14,6 +14,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
@@ -22,7 +23,11 @@ import org.postgresql.Driver;
  * Runs a temporary PostgreSQL server with durable commits. Methods that need a database use the one
  * most recently created by {@link #addInstance}.
  */
-public final class PostgresServer implements AutoCloseable {
+public final class PostgresServer implements AutoCloseable, StorageCounters {
+  /** The settings that {@link #blocksRead} needs. They slow every statement a little. */
+  public static final Map<String, String> COUNT_BLOCKS =
+      Map.of("shared_preload_libraries", "pg_stat_statements");
+
   private static final String INSTANCE = "main";
 
   private final Scratch folder = Scratch.create("postgres");
@@ -36,9 +41,15 @@ public final class PostgresServer implements AutoCloseable {
   private @Nullable DelayProxy proxy;
 
   public PostgresServer() throws IOException, SQLException {
+    this(Map.of());
+  }
 
+  /** Starts a server with additional settings. */
+  public PostgresServer(Map<String, String> settings) throws IOException, SQLException {
+    EmbeddedPostgres.Builder builder = EmbeddedPostgres.builder();
+    settings.forEach(builder::setServerConfig);
     server =
-        EmbeddedPostgres.builder()
+        builder
             .setDataDirectory(folder.resolve("data"))
             // EmbeddedPostgres disables fsync by default.
             .setServerConfig("fsync", "on")
@@ -88,7 +99,7 @@ public final class PostgresServer implements AutoCloseable {
 
   /** Adds a delay to each round trip of the instances that are configured after this call. */
   public void addDelay(Duration delay) throws IOException {
-    proxy = new DelayProxy(port(), delay);
+    proxy = delay.isZero() ? null : new DelayProxy(port(), delay);
   }
 
   /** Does the maintenance that a bulk load would otherwise trigger during a measurement. */
@@ -108,6 +119,36 @@ public final class PostgresServer implements AutoCloseable {
       row.next();
       return row.getLong(1);
     }
+  }
+
+  /** Uses the statistics of statements, because the others appear only after some seconds. */
+  @Override
+  public long blocksRead() throws SQLException {
+    try (Connection connection = connect("postgres");
+        Statement statement = connection.createStatement()) {
+      statement.execute("CREATE EXTENSION IF NOT EXISTS pg_stat_statements");
+      try (ResultSet row =
+          statement.executeQuery(
+              "SELECT sum(shared_blks_hit + shared_blks_read) FROM pg_stat_statements(false)"
+                  + " JOIN pg_database ON oid = dbid WHERE datname <> current_database()")) {
+        row.next();
+        return row.getLong(1);
+      }
+    }
+  }
+
+  @Override
+  public long walBytes() throws SQLException {
+    return queryLong("SELECT pg_current_wal_insert_lsn() - '0/0'");
+  }
+
+  @Override
+  public long storedBytes() throws SQLException {
+    try (Connection connection = connect();
+        Statement statement = connection.createStatement()) {
+      statement.execute("VACUUM FULL");
+    }
+    return queryLong("SELECT sum(pg_total_relation_size(relid)) FROM pg_stat_user_tables");
   }
 
   public int port() {

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs a server under test as a child process until closed. */
 public final class ServerProcess implements AutoCloseable {
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
   private final ServerKind kind;
@@ -50,7 +50,7 @@ public final class ServerProcess implements AutoCloseable {
   /**
    * Starts a server in a temporary folder, which is deleted on close, and waits until it serves.
    *
-   * @throws IOException if the server exits or does not respond within a minute
+   * @throws IOException if the server exits or does not respond within three minutes
    */
   public static ServerProcess start(ServerKind kind) throws IOException, InterruptedException {
     return start(kind, ServerKind.ROOT, Scratch.create(kind.title()), true, "");
@@ -117,6 +117,16 @@ public final class ServerProcess implements AutoCloseable {
       TimeUnit.MILLISECONDS.sleep(5);
     }
     firstResponseNanos = System.nanoTime();
+  }
+
+  /** Waits until Stillpoint tells a load balancer that it is ready. */
+  public void awaitReady() throws IOException, InterruptedException {
+    while (client.get("/").statusCode() != 200) {
+      if (sinceStart().compareTo(START_TIMEOUT) > 0) {
+        throw new IOException("The server did not become ready: " + Files.readString(output()));
+      }
+      TimeUnit.MILLISECONDS.sleep(20);
+    }
   }
 
   private Duration sinceStart() {

@@ -10,17 +10,20 @@ import io.stillpoint.bench.server.PostgresServer;
 import io.stillpoint.bench.server.Scratch;
 import io.stillpoint.bench.server.ServerKind;
 import io.stillpoint.bench.server.ServerProcess;
+import io.stillpoint.bench.server.StorageCounters;
 import io.stillpoint.cassandra.cql.Interceptor;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.postgres.snapshot.StepListener;
 import io.stillpoint.support.lifecycle.BackendInstance;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -44,6 +47,9 @@ public final class Deployment implements Closeable {
 
   /** Null for other backends. */
   private @Nullable PostgresServer postgres;
+
+  /** Null unless {@link #startShared} has started a database that has them. */
+  private @Nullable StorageCounters counters;
 
   public Deployment(Backend backend, WorkloadOptions options) throws IOException {
     this.backend = backend;
@@ -86,6 +92,76 @@ public final class Deployment implements Closeable {
   public ServerProcess startEmpty() throws Exception {
     Callable<BackendInstance> unused = startDatabase(folder);
     return startServer(folder);
+  }
+
+  /**
+   * Like {@link #startEmpty}, but with the database behind a delay. On PostgreSQL and MongoDB, it
+   * is also the home, so that servers can {@link #join}.
+   */
+  public ServerProcess startShared(Duration delay, Map<String, String> postgresSettings)
+      throws Exception {
+    switch (backend) {
+      case POSTGRES -> {
+        postgres = new PostgresServer(postgresSettings);
+        resources.push(postgres::close);
+        postgres.addDelay(delay);
+        postgres.configureAsHome(folder);
+        counters = postgres;
+      }
+      case MONGODB -> {
+        MongoServer mongo = new MongoServer();
+        resources.push(mongo::close);
+        mongo.addDelay(delay);
+        mongo.configureAsHome(folder);
+        counters = mongo;
+      }
+      case CASSANDRA -> {
+        CassandraServer cassandra = new CassandraServer();
+        resources.push(cassandra::close);
+        cassandra.addDelay(delay);
+        cassandra.configureAsDefault(folder);
+      }
+      default -> throw new IllegalArgumentException("Servers cannot share " + backend);
+    }
+    Files.writeString(
+        dataFolder().resolve("etc/io.stillpoint.backup.cfg"),
+        "store=" + Files.createDirectories(backupStore()) + "\n");
+    return startServer(folder);
+  }
+
+  /**
+   * Starts another server on a new folder, and returns as soon as it is ready. The caller must
+   * close it.
+   */
+  public ServerProcess join() throws IOException, InterruptedException {
+    Scratch peer = new Scratch(Files.createTempDirectory(folder.path(), "peer"));
+    for (String file :
+        List.of(
+            "keys/master.key",
+            "etc/stillpoint.cfg",
+            "etc/io.stillpoint.backup.cfg",
+            "etc/io.stillpoint." + backend + "-main.cfg")) {
+      Path copy = ServerKind.dataFolder(peer.path()).resolve(file);
+      Files.createDirectories(copy.getParent());
+      Files.copy(dataFolder().resolve(file), copy);
+    }
+    ServerProcess server = ServerProcess.startOn(peer, options.javaOptions, options.build);
+    try {
+      server.awaitReady();
+    } catch (IOException | InterruptedException e) {
+      server.close();
+      throw e;
+    }
+    return server;
+  }
+
+  /** Returns the backup store of a shared deployment. */
+  public Path backupStore() {
+    return folder.resolve("store");
+  }
+
+  public StorageCounters counters() {
+    return Objects.requireNonNull(counters, "The database has no counters");
   }
 
   /** Returns the server's data folder. */
@@ -145,9 +221,7 @@ public final class Deployment implements Closeable {
         PostgresServer postgres = new PostgresServer();
         this.postgres = postgres;
         resources.push(postgres::close);
-        if (options.delayMillis > 0) {
-          postgres.addDelay(Duration.ofMillis(options.delayMillis));
-        }
+        postgres.addDelay(options.delayOr(0));
         postgres.configureAsHome(folder);
         yield () -> postgres.open(StepListener.NONE);
       }

@@ -3,13 +3,14 @@ package io.stillpoint.bench.workload;
 import io.stillpoint.bench.load.BenchTable;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The command-line options of the workload benchmark. Picocli sets the fields. */
+/** The command-line options of the benchmarks. Picocli sets the fields. */
 public final class WorkloadOptions {
   @Option(
       names = "--backends",
@@ -55,21 +56,21 @@ public final class WorkloadOptions {
   @Option(
       names = "--duration",
       paramLabel = "SECONDS",
-      description = "Time per measurement. Default: ${DEFAULT-VALUE}.")
-  public int seconds = 3;
+      description = "Time per measurement. Each benchmark has its own default.")
+  @Nullable Integer seconds;
 
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
-      description =
-          "Warm-up per Stillpoint server, shared by the workloads. Default: ${DEFAULT-VALUE}.")
-  int warmUpSeconds = 63;
+      description = "Time of the warm-up. Each benchmark has its own default.")
+  @Nullable Integer warmUpSeconds;
 
   @Option(
-      names = "--postgres-delay",
+      names = "--delay",
       paramLabel = "MS",
-      description = "Delay added to each PostgreSQL round trip.")
-  int delayMillis;
+      description =
+          "Delay added to each round trip to the database; in 'workloads', only to PostgreSQL.")
+  @Nullable Integer delayMillis;
 
   @Option(
       names = "--java-options",
@@ -112,6 +113,27 @@ public final class WorkloadOptions {
     return backends().stream().filter(backend -> backend != Backend.DYNOXIDE).toList();
   }
 
+  /** Returns the selected backends that a benchmark supports. There must be at least one. */
+  public List<Backend> backendsAmong(Backend... supported) {
+    List<Backend> selected = backends().stream().filter(List.of(supported)::contains).toList();
+    if (selected.isEmpty()) {
+      throw new IllegalArgumentException("--backends must include one of " + List.of(supported));
+    }
+    return selected;
+  }
+
+  public Duration durationOr(int defaultSeconds) {
+    return Duration.ofSeconds(seconds == null ? defaultSeconds : seconds);
+  }
+
+  public Duration warmUpOr(int defaultSeconds) {
+    return Duration.ofSeconds(warmUpSeconds == null ? defaultSeconds : warmUpSeconds);
+  }
+
+  public Duration delayOr(int defaultMillis) {
+    return Duration.ofMillis(delayMillis == null ? defaultMillis : delayMillis);
+  }
+
   /** Returns whether the custom backend is both described and selected, or neither. */
   public boolean isCustomBackendValid() {
     return backends().contains(Backend.CUSTOM)
@@ -125,8 +147,8 @@ public final class WorkloadOptions {
   public boolean isValid() {
     return items > 0
         && items % BenchTable.PER_PARTITION == 0
-        && seconds > 0
-        && delayMillis >= 0
+        && (seconds == null || seconds > 0)
+        && !delayOr(0).isNegative()
         && Collections.min(connections) > 0;
   }
 
@@ -135,7 +157,7 @@ public final class WorkloadOptions {
     return new Scenario(
         backend,
         backend == Backend.DYNOXIDE ? "" : build,
-        backend == Backend.POSTGRES ? delayMillis : 0,
+        backend == Backend.POSTGRES ? (int) delayOr(0).toMillis() : 0,
         items,
         connectionCount);
   }

@@ -18,7 +18,7 @@ public record WorkloadRunner(ServerProcess server, WorkloadOptions options) {
    * and need not recompile during a measurement.
    */
   public void warmUp() throws IOException, InterruptedException {
-    for (int second = 0; second < options.warmUpSeconds; second++) {
+    for (int second = 0; second < options.warmUpOr(63).toSeconds(); second++) {
       wrk(options.workloads.get(second % options.workloads.size()))
           .run(Duration.ofSeconds(1), Scenario.STANDARD_CONNECTIONS, Wrk.newRunId());
     }
@@ -41,7 +41,7 @@ public record WorkloadRunner(ServerProcess server, WorkloadOptions options) {
     awaitIdle();
     verifier.prepare();
     Duration cpuBefore = server.cpuTime();
-    Wrk.Result run = wrk(workload).run(Duration.ofSeconds(options.seconds), connections, runId);
+    Wrk.Result run = wrk(workload).run(options.durationOr(3), connections, runId);
     Duration cpu = server.cpuTime().minus(cpuBefore);
     verifier.verify(run);
     return new Figures(
