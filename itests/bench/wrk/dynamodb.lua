@@ -1,4 +1,4 @@
--- Sends one workload with random keys: wrk -t1 -s dynamodb.lua URL -- OPERATION PARTITIONS RUN_ID
+-- Sends one workload with random keys: wrk -t1 -s dynamodb.lua URL -- OPERATION PARTITIONS RUN_ID [CONNECTIONS PAUSE_MS]
 -- Wrk.java parses the lines printed at the end. BenchTable.java describes the tables.
 --
 -- Every write stores a new version in the attribute v: the run ID followed by the request number. The version is
@@ -148,6 +148,14 @@ local prepared = {}
 function init(arguments)
   operation, partitions, run_id = operations[arguments[1]], tonumber(arguments[2]), arguments[3]
   math.randomseed(tonumber(run_id))
+  local connecting, pause = tonumber(arguments[4]), tonumber(arguments[5] or 0)
+  if pause > 0 then
+    -- Holds back only the first request of each connection.
+    function delay()
+      connecting = connecting - 1
+      return connecting >= 0 and pause or 0
+    end
+  end
   if not operation then
     for text in assert(io.open(arguments[1]:sub(2), "rb")):read("*a"):gmatch("[^\f]+") do
       prepared[#prepared + 1] = text

@@ -63,6 +63,8 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("sharing", report -> SharingBenchmark.run(workloadOptions, report));
     benchmarks.put("production", report -> new ProductionBenchmark(workloadOptions, report).run());
     benchmarks.put("network", report -> new NetworkBenchmark(workloadOptions, report).run(rows));
+    benchmarks.put("latency", report -> new LatencyBenchmark(workloadOptions, report).run());
+    benchmarks.put("endurance", report -> new EnduranceBenchmark(workloadOptions, report).run());
     benchmarks.put("idle", report -> new ManyTablesBenchmark(workloadOptions, report).runIdle());
     benchmarks.put(
         "spread", report -> new ManyTablesBenchmark(workloadOptions, report).runSpread());

@@ -1,6 +1,5 @@
 package io.stillpoint.bench;
 
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.bench.load.BenchTable;
 import io.stillpoint.bench.load.BulkLoader;
 import io.stillpoint.bench.load.SignedRequests;
@@ -8,16 +7,13 @@ import io.stillpoint.bench.load.Wrk;
 import io.stillpoint.bench.server.Client;
 import io.stillpoint.bench.server.Scratch;
 import io.stillpoint.bench.server.ServerProcess;
+import io.stillpoint.bench.server.TlsEndpoint;
 import io.stillpoint.bench.workload.Backend;
 import io.stillpoint.bench.workload.Deployment;
 import io.stillpoint.bench.workload.WorkloadOptions;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
-import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -56,8 +52,7 @@ record ProductionBenchmark(WorkloadOptions options, Report report) {
         SignedRequests signer = SignedRequests.withNewKey(server, List.of("bench", "--role=admin"));
         signer.write(folder.resolve("puts"), "PutItem", ITEMS * VERSIONS, ProductionBenchmark::put);
         signer.write(folder.resolve("gets"), "GetItem", ITEMS, ProductionBenchmark::get);
-        enableTls(deployment.dataFolder(), client);
-        URI secure = URI.create("https://" + client.endpoint().getAuthority() + "/");
+        URI secure = TlsEndpoint.enable(deployment.dataFolder(), client).uri();
         measure("production PutItem", secure, "@" + folder.resolve("puts"));
         measure("production GetItem", secure, "@" + folder.resolve("gets"));
       }
@@ -83,36 +78,5 @@ record ProductionBenchmark(WorkloadOptions options, Report report) {
     return "{\"TableName\":\"indexed\",\"ConsistentRead\":true,\"Key\":{"
         + BenchTable.key(request % PARTITIONS, request / PARTITIONS)
         + "}}";
-  }
-
-  private static void enableTls(Path dataFolder, Client client) throws Exception {
-    String create =
-        "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout keys/tls.key -out keys/tls.crt";
-    if (!succeeds(create, dataFolder)) {
-      throw new IOException("Cannot run: " + create);
-    }
-    Files.writeString(
-        dataFolder.resolve("etc/io.stillpoint.http.cfg"),
-        "\ntlsCertificate=keys/tls.crt\ntlsKey=keys/tls.key\n",
-        StandardOpenOption.CREATE,
-        StandardOpenOption.APPEND);
-    Deadline deadline = Deadline.after(Duration.ofMinutes(1));
-    while (!succeeds("openssl s_client -connect " + client.endpoint().getAuthority(), dataFolder)) {
-      if (deadline.hasPassed()) {
-        throw new IOException("The server does not speak TLS");
-      }
-    }
-  }
-
-  private static boolean succeeds(String command, Path folder)
-      throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(command.split(" "))
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    process.getOutputStream().close();
-    return process.waitFor() == 0;
   }
 }

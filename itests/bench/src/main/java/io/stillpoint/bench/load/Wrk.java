@@ -148,7 +148,7 @@ public record Wrk(URI endpoint, String operation, int partitions) {
             "wrk",
             "-t1",
             "-c" + connections,
-            "-d" + time.toSeconds() + "s",
+            "-d" + time.plus(handshakePause()).toSeconds() + "s",
             "--timeout",
             "10s",
             "-s",
@@ -157,11 +157,21 @@ public record Wrk(URI endpoint, String operation, int partitions) {
             "--",
             operation,
             Integer.toString(partitions),
-            runId);
+            runId,
+            Integer.toString(connections),
+            Long.toString(handshakePause().toMillis()));
     return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 
-  private static Result awaitResult(Process process) throws IOException, InterruptedException {
+  /**
+   * Returns how long each connection waits before its first request, so that no request waits for
+   * the other connections' TLS handshakes.
+   */
+  private Duration handshakePause() {
+    return Duration.ofSeconds(endpoint.getScheme().equals("https") ? 3 : 0);
+  }
+
+  private Result awaitResult(Process process) throws IOException, InterruptedException {
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     int status = process.waitFor();
     Matcher result = RESULT.matcher(output);
@@ -172,7 +182,7 @@ public record Wrk(URI endpoint, String operation, int partitions) {
     long failed = Long.parseLong(result.group(4));
     long succeeded = Math.max(0, requests - failed);
     return new Result(
-        succeeded * 1e6 / Long.parseLong(result.group(2)),
+        succeeded * 1e6 / (Long.parseLong(result.group(2)) - handshakePause().toNanos() / 1e3),
         Double.parseDouble(result.group(3)) / requests,
         Long.parseLong(result.group(5)) / 1e3,
         Long.parseLong(result.group(6)) / 1e3,

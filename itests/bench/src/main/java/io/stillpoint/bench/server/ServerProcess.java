@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Runs a server under test as a child process until closed. */
 public final class ServerProcess implements AutoCloseable {
@@ -151,6 +153,16 @@ public final class ServerProcess implements AutoCloseable {
   public long residentMegabytes() throws IOException {
     String status = Files.readString(Path.of("/proc", Long.toString(pid()), "status"));
     return Long.parseLong(status.replaceFirst("(?s).*VmRSS:\\s*(\\d+).*", "$1")) >> 10;
+  }
+
+  /** Returns Stillpoint's metrics in the text format of Prometheus. */
+  public String metrics() throws IOException, InterruptedException {
+    Matcher console =
+        Pattern.compile("console +(http://[\\d.:]+)").matcher(Files.readString(output()));
+    if (!console.find()) {
+      throw new IOException("The server has not printed the address of its console");
+    }
+    return client.get(console.group(1) + "/metrics").body();
   }
 
   public Client client() {

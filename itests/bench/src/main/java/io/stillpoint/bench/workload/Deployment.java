@@ -39,6 +39,7 @@ public final class Deployment implements Closeable {
 
   private final Backend backend;
   private final WorkloadOptions options;
+  private final String javaOptions;
 
   /** What to close, newest first. Once the server has started, it is the first. */
   private final Deque<Closeable> resources = new ArrayDeque<>();
@@ -52,6 +53,13 @@ public final class Deployment implements Closeable {
   private @Nullable StorageCounters counters;
 
   public Deployment(Backend backend, WorkloadOptions options) throws IOException {
+    this(backend, options, "");
+  }
+
+  /** Gives the servers JVM options, which those of the command line can override. */
+  public Deployment(Backend backend, WorkloadOptions options, String javaOptions)
+      throws IOException {
+    this.javaOptions = (javaOptions + " " + options.javaOptions).strip();
     this.backend = backend;
     this.options = options;
     folder = Scratch.create("workloads");
@@ -145,7 +153,7 @@ public final class Deployment implements Closeable {
       Files.createDirectories(copy.getParent());
       Files.copy(dataFolder().resolve(file), copy);
     }
-    ServerProcess server = ServerProcess.startOn(peer, options.javaOptions, options.build);
+    ServerProcess server = ServerProcess.startOn(peer, javaOptions, options.build);
     try {
       server.awaitReady();
     } catch (IOException | InterruptedException e) {
@@ -244,7 +252,7 @@ public final class Deployment implements Closeable {
     ServerProcess server =
         backend == Backend.DYNOXIDE
             ? ServerProcess.start(ServerKind.DYNOXIDE)
-            : ServerProcess.startOn(folder, options.javaOptions, options.build);
+            : ServerProcess.startOn(folder, javaOptions, options.build);
     resources.push(server::close);
     if (backend != Backend.DYNOXIDE) {
       server.shell().awaitInstances();
