@@ -1,6 +1,7 @@
 package io.stillpoint.engine;
 
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.FanOut;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TransactionAffinity;
@@ -82,13 +83,14 @@ public final class EngineAssembly implements AutoCloseable {
     WriteCommitter committer = new WriteCommitter(access.workers(), timers);
     TransactionAffinity affinity = new TransactionAffinity(metadata, clock);
     KeyReadLimiter keyReads = new KeyReadLimiter();
+    FanOut fanOut = new FanOut();
     DataPlane engine =
         new DataPlane(
-            new ItemReader(access, meter, keyReads),
+            new ItemReader(access, meter, keyReads, fanOut),
             new RangeReader(access, meter, keyReads),
-            new ItemWriter(access, committer, meter),
+            new ItemWriter(access, committer, meter, fanOut),
             new TransactionWriter(access, committer, meter, tokenSweeper, affinity, clock),
-            new CollectionSizes(access),
+            new CollectionSizes(access, fanOut),
             new ExpressionCache());
     Map<String, Operation> operations = new LinkedHashMap<>(controlOperations);
     operations.put("GetItem", new GetItemOperation(engine));
@@ -106,7 +108,8 @@ public final class EngineAssembly implements AutoCloseable {
     StatementCache statements = new StatementCache();
     operations.put("ExecuteStatement", new ExecuteStatementOperation(engine, access, statements));
     operations.put(
-        "BatchExecuteStatement", new BatchExecuteStatementOperation(engine, access, statements));
+        "BatchExecuteStatement",
+        new BatchExecuteStatementOperation(engine, access, fanOut, statements));
     operations.put(
         "ExecuteTransaction", new ExecuteTransactionOperation(engine, access, statements));
     operationRegistry = new OperationRegistry(operations);

@@ -12,7 +12,6 @@ import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.TableRef;
-import io.stillpoint.support.concurrent.Stages;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -54,12 +53,20 @@ public final class CollectionMetrics {
   public CompletionStage<?> measure(Deadline deadline) {
     List<WriteResult> writes = new ArrayList<>();
     tables.values().forEach(collections -> writes.addAll(collections.values()));
-    return Stages.inOrder(
-        writes,
-        write ->
-            sizes
-                .estimate(write.table().definition(), write.key().partition(), deadline)
-                .thenAccept(bytes -> estimates.put(write, bytes)));
+    List<CollectionSizes.Key> keys =
+        writes.stream()
+            .map(
+                write ->
+                    new CollectionSizes.Key(write.table().definition(), write.key().partition()))
+            .toList();
+    return sizes
+        .estimate(keys, deadline)
+        .thenAccept(
+            bytes -> {
+              for (int i = 0; i < writes.size(); i++) {
+                estimates.put(writes.get(i), bytes.get(i));
+              }
+            });
   }
 
   public boolean isEmpty() {

@@ -360,6 +360,17 @@ public final class MemoryBudget {
       }
     }
 
+    /** Returns an empty reservation of the same budget, for use by another thread. */
+    public Reservation newPart() {
+      return new Reservation();
+    }
+
+    /** Takes over the bytes of a {@linkplain #newPart part}. */
+    public void absorb(Reservation part) {
+      bytes += part.bytes;
+      part.bytes = 0;
+    }
+
     /** Returns the 503 error that reports an exhausted budget. */
     public ServiceException exhaustedError() {
       return MemoryBudget.this.exhaustedError();

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the capacity that a request consumed, by table, and writes the response's {@code
- * ConsumedCapacity} member. Does nothing unless the client requested it. Not thread-safe.
+ * ConsumedCapacity} member. Does nothing unless the client requested it. The parts of a request may
+ * add to it concurrently.
  */
 public final class CapacityReport {
   private final ReturnConsumedCapacity detail;
@@ -29,7 +30,7 @@ public final class CapacityReport {
   }
 
   /** Adds a read of {@code size} bytes from an index, or from the table if the index is null. */
-  public void addRead(
+  public synchronized void addRead(
       TableRef table, @Nullable IndexDefinition index, CapacityUnits.Access access, long size) {
     if (isRequested()) {
       of(table).add(index, access, size);
@@ -39,7 +40,8 @@ public final class CapacityReport {
   /**
    * Adds a write and its index updates. The result must include the old image, if there was one.
    */
-  public void addWrite(TableRef table, CapacityUnits.Access access, WriteResult result) {
+  public synchronized void addWrite(
+      TableRef table, CapacityUnits.Access access, WriteResult result) {
     if (isRequested()) {
       WriteCapacity.add(of(table), access, result);
     }
@@ -62,6 +64,16 @@ public final class CapacityReport {
         addRead(table, null, CapacityUnits.Access.TRANSACTIONAL_READ, size);
       } else {
         addWrite(table, CapacityUnits.Access.TRANSACTIONAL_WRITE, item);
+      }
+    }
+  }
+
+  /** Lists the tables in the given order, instead of the order in which they were added. */
+  public void orderBy(Iterable<String> names) {
+    for (String name : names) {
+      ConsumedCapacity table = tables.remove(name);
+      if (table != null) {
+        tables.put(name, table);
       }
     }
   }

@@ -14,7 +14,7 @@ import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
-import io.stillpoint.engine.item.read.ReadOffloader;
+import io.stillpoint.engine.item.read.SharedReservation;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ClientMessages;
@@ -70,8 +70,12 @@ final class BatchEntry {
     return address;
   }
 
-  private BoundStatement bound() {
+  BoundStatement bound() {
     return Objects.requireNonNull(statement, "statement");
+  }
+
+  boolean isRead() {
+    return read != null;
   }
 
   private PointWrite write() {
@@ -100,33 +104,45 @@ final class BatchEntry {
 
   CompletionStage<Void> execute(
       DataPlane engine,
-      ReadOffloader offloader,
       String account,
       CapacityReport capacity,
-      MemoryBudget.Reservation memory,
+      SharedReservation memory,
       Deadline deadline) {
-    return attempt(
-        () -> {
-          if (deadline.hasPassed()) {
-            throw ClientMessages.retryable(
-                "The batch timed out before this statement. Send it again.");
-          }
-          boolean mayReturnItem =
-              read != null
-                  || write().returning() != ReturnValues.NONE
-                  || bound().request().returnsItemOnFailure();
-          CompletionStage<Integer> reserved =
-              mayReturnItem ? offloader.growForItems(memory, 1, deadline) : Stages.completed(1);
-          return reserved
-              .thenCompose(
-                  items -> {
-                    if (items == 0) {
-                      throw memory.exhaustedError();
-                    }
-                    return run(engine, account, capacity, memory, deadline);
-                  })
-              .thenAccept(json -> item = json);
-        });
+    return memory.withPart(
+        part ->
+            attempt(
+                    () ->
+                        reserve(memory, part, deadline)
+                            .thenCompose(reserved -> run(engine, account, capacity, part, deadline))
+                            .thenAccept(json -> item = json))
+                .thenRun(() -> part.resize(returnedBytes())));
+  }
+
+  private CompletionStage<Void> reserve(
+      SharedReservation memory, MemoryBudget.Reservation part, Deadline deadline) {
+    if (deadline.hasPassed()) {
+      throw ClientMessages.retryable("The batch timed out before this statement. Send it again.");
+    }
+    boolean mayReturnItem =
+        read != null
+            || write().returning() != ReturnValues.NONE
+            || bound().request().returnsItemOnFailure();
+    if (!mayReturnItem) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return memory
+        .growForItems(part, 1, deadline)
+        .thenAccept(
+            items -> {
+              if (items == 0) {
+                throw part.exhaustedError();
+              }
+            });
+  }
+
+  private int returnedBytes() {
+    Bytes returned = error == null ? item : Reason.of(error).item();
+    return returned == null ? 0 : returned.length();
   }
 
   private CompletionStage<Bytes> run(
@@ -144,7 +160,7 @@ final class BatchEntry {
             .thenApply(items -> read.result(items.get(0), capacity));
   }
 
-  /** Never fails the whole request, because a 503 would wrongly cover the statements before it. */
+  /** Never fails the whole request, because a 503 would wrongly cover the other statements. */
   private CompletionStage<Void> attempt(Supplier<CompletionStage<Void>> stage) {
     if (error != null) {
       return CompletableFuture.completedFuture(null);

@@ -2,12 +2,14 @@ package io.stillpoint.engine.dynamodb.partiql;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.backend.FanOut;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.item.read.ReadOffloader;
+import io.stillpoint.engine.item.read.SharedReservation;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
@@ -18,15 +20,21 @@ import io.stillpoint.protocol.model.StatementRequest;
 import io.stillpoint.protocol.partiql.StatementCache;
 import io.stillpoint.protocol.validation.KeyValidation;
 import io.stillpoint.support.concurrent.Stages;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
- * Maps BatchExecuteStatement requests and responses. The statements run in order, independently.
+ * Maps BatchExecuteStatement requests and responses. The statements run concurrently and
+ * independently, since each names a different item.
  */
 public record BatchExecuteStatementOperation(
-    DataPlane engine, TableAccess access, StatementCache cache) implements Operation {
+    DataPlane engine, TableAccess access, FanOut fanOut, StatementCache cache)
+    implements Operation {
   @Override
   public Call parse(Caller caller, Json.Obj body) {
     BatchExecuteStatement request = BatchExecuteStatement.from(body);
@@ -37,7 +45,7 @@ public record BatchExecuteStatementOperation(
         new StatementCall.Multiple(
             entries.stream().map(BatchEntry::statement).filter(Objects::nonNull).toList(),
             (deadline, memory) ->
-                Stages.inOrder(entries, entry -> entry.plan(access, caller.account(), deadline))
+                plan(caller.account(), entries, deadline)
                     .thenCompose(
                         planned -> run(caller.account(), entries, capacity, memory, deadline)));
     if (call.mixesReadsAndWrites()) {
@@ -52,6 +60,21 @@ public record BatchExecuteStatementOperation(
     return StatementRequest.estimateMemory(body, "Statements");
   }
 
+  /** Plans one table's statements in order, so that only the first has to look the table up. */
+  private CompletionStage<?> plan(String account, List<BatchEntry> entries, Deadline deadline) {
+    return fanOut.map(
+        List.copyOf(byTable(entries).values()),
+        ofTable -> Stages.inOrder(ofTable, entry -> entry.plan(access, account, deadline)));
+  }
+
+  private static Map<String, List<BatchEntry>> byTable(List<BatchEntry> entries) {
+    return entries.stream()
+        .filter(entry -> entry.statement() != null)
+        .collect(
+            Collectors.groupingBy(
+                entry -> entry.bound().table().name(), LinkedHashMap::new, Collectors.toList()));
+  }
+
   private CompletionStage<Bytes> run(
       String account,
       List<BatchEntry> entries,
@@ -62,22 +85,21 @@ public record BatchExecuteStatementOperation(
     KeyValidation.checkDistinct(
         entries.stream().map(BatchEntry::address).filter(Objects::nonNull).toList(),
         KeyValidation.DUPLICATE_KEYS);
-    JsonWriter out = new JsonWriter().object().name("Responses").array();
-    ReadOffloader offloader = new ReadOffloader(access.workers());
-    return Stages.inOrder(
-            entries,
-            entry ->
-                entry
-                    .execute(engine, offloader, account, capacity, memory, deadline)
-                    .thenRun(
-                        () -> {
-                          entry.writeTo(out);
-                          memory.resize(out.length());
-                        }))
-        .thenApply(
-            executed -> {
-              capacity.writeArray(out.endArray());
-              return out.endObject().toBytes();
-            });
+    SharedReservation shared = new SharedReservation(memory, new ReadOffloader(access.workers()));
+    Function<BatchEntry, CompletionStage<Void>> execute =
+        entry -> entry.execute(engine, account, capacity, shared, deadline);
+    CompletionStage<?> executed =
+        entries.stream().anyMatch(BatchEntry::isRead)
+            ? engine.reader().readConcurrently(entries, execute)
+            : fanOut.map(entries, execute);
+    return executed.thenApply(
+        done -> {
+          JsonWriter out = new JsonWriter().object().name("Responses").array();
+          entries.forEach(entry -> entry.writeTo(out));
+          memory.resize(out.length());
+          capacity.orderBy(byTable(entries).keySet());
+          capacity.writeArray(out.endArray());
+          return out.endObject().toBytes();
+        });
   }
 }

@@ -15,6 +15,7 @@ import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.backend.FanOut;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.format.table.IndexDefinition;
@@ -43,24 +44,30 @@ public final class CollectionSizes {
   private static final int PAGE_ENTRIES = 10_000;
   private static final long PAGE_BYTES = 1 << 20;
 
+  /** Names a collection by its encoded partition key. */
+  public record Key(TableDefinition table, Bytes partition) {}
+
   private record Collection(TableId table, Bytes partition) {}
 
   /** The last measured size, if any, and the time of the last attempt to measure it. */
   private record Estimate(OptionalLong bytes, long nanoTime) {}
 
   private final TableAccess access;
+  private final FanOut fanOut;
   private final Cache<Collection, Estimate> estimates =
       Caffeine.newBuilder().maximumSize(MAX_CACHED).executor(Runnable::run).build();
 
-  public CollectionSizes(TableAccess access) {
+  public CollectionSizes(TableAccess access, FanOut fanOut) {
+    this.fanOut = fanOut;
     this.access = access;
   }
 
-  /**
-   * Returns the DynamoDB size in bytes of the collection with an encoded partition key, or empty if
-   * it is unknown.
-   */
-  public CompletionStage<OptionalLong> estimate(
+  /** Returns the DynamoDB size in bytes of each collection, or empty where it is unknown. */
+  public CompletionStage<List<OptionalLong>> estimate(List<Key> keys, Deadline deadline) {
+    return fanOut.map(keys, key -> estimate(key.table(), key.partition(), deadline));
+  }
+
+  private CompletionStage<OptionalLong> estimate(
       TableDefinition table, Bytes partition, Deadline deadline) {
     Collection collection = new Collection(table.id(), partition);
     long now = System.nanoTime();

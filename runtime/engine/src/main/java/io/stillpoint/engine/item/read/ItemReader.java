@@ -9,6 +9,7 @@ import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.engine.backend.FanOut;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.protocol.error.ServiceException;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +54,10 @@ public final class ItemReader {
   private final ReadMeter meter;
   private final ReadOffloader offloader;
   private final KeyReadLimiter limiter;
+  private final FanOut fanOut;
 
-  public ItemReader(TableAccess access, ReadMeter meter, KeyReadLimiter limiter) {
+  public ItemReader(TableAccess access, ReadMeter meter, KeyReadLimiter limiter, FanOut fanOut) {
+    this.fanOut = fanOut;
     this.meter = meter;
     this.limiter = limiter;
     this.access = access;
@@ -118,64 +122,85 @@ public final class ItemReader {
   public CompletionStage<List<List<ReadItem>>> getBatch(
       String account, List<KeyLookup> lookups, MemoryBudget.Reservation memory, Deadline deadline) {
     BatchRead batch = new BatchRead(account, memory, deadline);
-    return Stages.inOrder(
-            lookups, lookup -> access.validate(account, lookup.table(), deadline, lookup::encode))
-        .thenCompose(valid -> Stages.inOrder(lookups, batch::readTable))
-        .thenApply(batch::requireProgress);
+    return fanOut
+        .map(lookups, lookup -> access.validate(account, lookup.table(), deadline, lookup::encode))
+        .thenCompose(valid -> readConcurrently(lookups, batch::readTable))
+        .thenApply(results -> batch.requireProgress(results, memory));
   }
 
-  /** Reads a batch within the response size limit and the memory budget. */
+  /**
+   * Runs one or more reads by key as {@link FanOut#map} does. Only one of them gets its first key
+   * without counting toward the {@link KeyReadLimiter}.
+   */
+  public <T, R extends @Nullable Object> CompletionStage<List<R>> readConcurrently(
+      List<T> parts, Function<T, CompletionStage<R>> read) {
+    return limiter.withKeys(
+        Math.min(parts.size(), SMALL_ITEMS_PER_READ), lanes -> fanOut.map(parts, lanes, read));
+  }
+
+  /**
+   * Reads a batch within the response size limit and the memory budget. Each table proceeds at its
+   * own pace, so a table that hangs does not cost the others their results.
+   */
   private final class BatchRead {
     private final String account;
-    private final MemoryBudget.Reservation memory;
+    private final SharedReservation memory;
     private final Deadline deadline;
-    private @Nullable RuntimeException failure;
+    private volatile @Nullable RuntimeException failure;
     private int keysRead;
     private long itemBytes;
-    private long jsonBytes;
-    private boolean outOfMemory;
 
     BatchRead(String account, MemoryBudget.Reservation memory, Deadline deadline) {
       this.account = account;
-      this.memory = memory;
+      this.memory = new SharedReservation(memory, offloader);
       this.deadline = deadline;
     }
 
     CompletionStage<List<ReadItem>> readTable(KeyLookup lookup) {
       List<ReadItem> items = new ArrayList<>();
-      return Stages.recover(Stages.loop(() -> readNext(lookup, items)), this::skipIfRetryable)
+      return memory
+          .withPart(
+              part ->
+                  Stages.recover(
+                      Stages.loop(() -> readNext(lookup, items, part)), this::skipIfRetryable))
           .thenApply(done -> items);
     }
 
     /** Reads as many of the next keys as there is memory for, and yields whether to continue. */
-    private CompletionStage<Boolean> readNext(KeyLookup lookup, List<ReadItem> items) {
-      int remaining = lookup.keys().size() - items.size();
-      if (remaining == 0 || outOfMemory || itemBytes >= MAX_BATCH_BYTES) {
+    private CompletionStage<Boolean> readNext(
+        KeyLookup lookup, List<ReadItem> items, MemoryBudget.Reservation part) {
+      int wanted = Math.min(lookup.keys().size() - items.size(), keysPerRead());
+      if (wanted == 0) {
         return Stages.completed(false);
       }
-      boolean small = keysRead > 0 && itemBytes / keysRead <= SMALL_ITEM_BYTES;
-      int wanted = Math.min(remaining, small ? SMALL_ITEMS_PER_READ : LARGE_ITEMS_PER_READ);
-      return offloader
-          .growForItems(memory, wanted, deadline)
+      return memory
+          .growForItems(part, wanted, deadline)
           .thenCompose(
-              count -> {
-                outOfMemory = count == 0;
-                return outOfMemory
-                    ? Stages.completed(List.<ReadItem>of())
-                    : limiter.withKeys(count, allowed -> read(lookup.slice(items.size(), allowed)));
-              })
-          .thenApply(
-              read -> {
-                collect(read, items);
-                memory.resize(jsonBytes);
-                return true;
-              });
+              count ->
+                  count == 0
+                      ? Stages.completed(false)
+                      : limiter.withKeys(
+                          count, allowed -> read(lookup.slice(items.size(), allowed), items, part)))
+          .whenComplete((again, thrown) -> part.resize(jsonBytes(items)));
     }
 
-    private CompletionStage<List<ReadItem>> read(KeyLookup slice) {
+    private synchronized int keysPerRead() {
+      if (itemBytes >= MAX_BATCH_BYTES) {
+        return 0;
+      }
+      boolean small = keysRead > 0 && itemBytes / keysRead <= SMALL_ITEM_BYTES;
+      return small ? SMALL_ITEMS_PER_READ : LARGE_ITEMS_PER_READ;
+    }
+
+    private CompletionStage<Boolean> read(
+        KeyLookup slice, List<ReadItem> items, MemoryBudget.Reservation part) {
       // Release the memory of the keys that the limiter has not allowed.
-      memory.resize(jsonBytes + slice.keys().size() * MemoryBudget.MAX_ITEM_BYTES);
-      return get(account, slice, memory, deadline);
+      part.resize(jsonBytes(items) + slice.keys().size() * MemoryBudget.MAX_ITEM_BYTES);
+      return get(account, slice, part, deadline).thenApply(read -> collect(read, items));
+    }
+
+    private static long jsonBytes(List<ReadItem> items) {
+      return items.stream().mapToLong(ReadItem::jsonLength).sum();
     }
 
     private CompletionStage<Void> skipIfRetryable(RuntimeException e) {
@@ -187,24 +212,25 @@ public final class ItemReader {
       throw e;
     }
 
-    List<List<ReadItem>> requireProgress(List<List<ReadItem>> results) {
+    synchronized List<List<ReadItem>> requireProgress(
+        List<List<ReadItem>> results, MemoryBudget.Reservation whole) {
       if (keysRead == 0) {
-        throw failure != null ? failure : memory.exhaustedError();
+        throw failure != null ? failure : whole.exhaustedError();
       }
       return results;
     }
 
-    /** Adds items to {@code results} up to the first one that exceeds the size limit. */
-    private void collect(List<ReadItem> items, List<ReadItem> results) {
+    /** Adds items to {@code results} within the size limit, and returns whether all fit. */
+    private synchronized boolean collect(List<ReadItem> items, List<ReadItem> results) {
       for (ReadItem item : items) {
         itemBytes += item.size();
         if (itemBytes > MAX_BATCH_BYTES) {
-          return;
+          return false;
         }
         keysRead++;
-        jsonBytes += item.jsonLength();
         results.add(item);
       }
+      return true;
     }
   }
 

@@ -18,7 +18,7 @@ public record ReadOffloader(Executor workers) {
   private static final long MAX_INLINE_BYTES = 64 * 1024;
 
   /** Calls {@link MemoryBudget.Reservation#growForItems} without blocking. */
-  public CompletionStage<Integer> growForItems(
+  CompletionStage<Integer> growForItems(
       MemoryBudget.Reservation memory, int max, Deadline deadline) {
     int items = memory.tryGrowForItems(max);
     return memory.bytes() > 0

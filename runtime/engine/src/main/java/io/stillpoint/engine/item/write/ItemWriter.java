@@ -7,10 +7,12 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.FanOut;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.item.write.ItemAction.Context;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.protocol.validation.KeyValidation;
 import io.stillpoint.support.concurrent.Stages;
@@ -38,13 +40,15 @@ public final class ItemWriter {
 
   private final TableAccess access;
   private final MeteredCommitter committer;
+  private final FanOut fanOut;
 
   /** Creates a writer for background work, which consumes no capacity. */
   public ItemWriter(TableAccess access, WriteCommitter committer) {
-    this(access, committer, WriteMeter.NONE);
+    this(access, committer, WriteMeter.NONE, new FanOut());
   }
 
-  public ItemWriter(TableAccess access, WriteCommitter committer, WriteMeter meter) {
+  public ItemWriter(TableAccess access, WriteCommitter committer, WriteMeter meter, FanOut fanOut) {
+    this.fanOut = fanOut;
     this.access = access;
     this.committer = new MeteredCommitter(committer, meter);
   }
@@ -66,23 +70,26 @@ public final class ItemWriter {
         deadline,
         (table, storage) -> {
           ItemWrite write = ItemWrite.validated(table, action, Context.SINGLE, wantsOld);
-          return commit(storage, List.of(write), deadline).thenApply(results -> results.get(0));
+          return commit(storage, List.of(write), /* keysPerRead= */ 1, deadline)
+              .thenApply(results -> results.get(0));
         });
   }
 
   /**
-   * Validates all actions, then applies them table by table. Throttling or a retryable failure
-   * leaves actions unprocessed, and fails the stage only if no action was applied. Other failures
-   * fail it at once and do not undo earlier writes.
+   * Validates all actions, then applies those of each table, concurrently. Throttling or a
+   * retryable failure leaves actions unprocessed, and fails the stage only if no action was
+   * applied. Other failures fail it once no write is under way, and undo nothing.
    *
    * @return one result per batch, in order
    */
   public CompletionStage<List<BatchResult>> writeBatch(
       String account, List<TableBatch> batches, boolean wantsOld, Deadline deadline) {
-    BatchWrite write = new BatchWrite(account, wantsOld, deadline);
+    int totalActions = batches.stream().mapToInt(batch -> batch.actions().size()).sum();
+    BatchWrite write = new BatchWrite(account, totalActions, wantsOld, deadline);
     // Applying a table's actions validates them, which is early enough if there is only one table.
     List<TableBatch> validatedFirst = batches.size() == 1 ? List.of() : batches;
-    return Stages.inOrder(
+    return fanOut
+        .map(
             validatedFirst,
             batch ->
                 access.validate(
@@ -90,19 +97,21 @@ public final class ItemWriter {
                     batch.table(),
                     deadline,
                     table -> validate(table, batch.actions(), wantsOld)))
-        .thenCompose(valid -> Stages.inOrder(batches, write::apply))
+        .thenCompose(valid -> fanOut.map(batches, write::apply))
         .thenApply(write::requireProgress);
   }
 
   /** One call of {@link #writeBatch}. */
   private final class BatchWrite {
     private final String account;
+    private final int totalActions;
     private final boolean wantsOld;
     private final Deadline deadline;
-    private @Nullable RuntimeException lastRetryable;
+    private volatile @Nullable RuntimeException lastRetryable;
 
-    BatchWrite(String account, boolean wantsOld, Deadline deadline) {
+    BatchWrite(String account, int totalActions, boolean wantsOld, Deadline deadline) {
       this.account = account;
+      this.totalActions = totalActions;
       this.wantsOld = wantsOld;
       this.deadline = deadline;
     }
@@ -117,12 +126,16 @@ public final class ItemWriter {
      * them to {@code result}.
      */
     private CompletionStage<Void> apply(List<ItemAction> actions, BatchResult result) {
+      // Together, the tables read no more old items at once than one table may.
+      int keysPerRead =
+          Math.max(1, MemoryBudget.MAX_KEYS_PER_READ * actions.size() / Math.max(1, totalActions));
       CompletionStage<List<WriteResult>> committed =
           access.writeTable(
               account,
               result.table(),
               deadline,
-              (table, storage) -> commit(storage, validate(table, actions, wantsOld), deadline));
+              (table, storage) ->
+                  commit(storage, validate(table, actions, wantsOld), keysPerRead, deadline));
       return Stages.recover(
           committed.thenAccept(
               applied -> {
@@ -165,9 +178,9 @@ public final class ItemWriter {
   }
 
   private CompletionStage<List<WriteResult>> commit(
-      StorageEngine storage, List<ItemWrite> writes, Deadline deadline) {
+      StorageEngine storage, List<ItemWrite> writes, int keysPerRead, Deadline deadline) {
     return Stages.recover(
-        committer.writePrefix(storage, writes, deadline),
+        committer.writePrefix(storage, writes, keysPerRead, deadline),
         failure -> {
           throw failure instanceof ActionsFailedException failed ? failed.first() : failure;
         });

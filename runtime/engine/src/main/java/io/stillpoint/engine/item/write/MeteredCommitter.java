@@ -4,6 +4,7 @@ import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record MeteredCommitter(WriteCommitter committer, WriteMeter meter) {
   /** Commits the writes that precede the first throttled one, and fails if there are none. */
   CompletionStage<List<WriteResult>> writePrefix(
-      StorageEngine storage, List<ItemWrite> writes, Deadline deadline) {
+      StorageEngine storage, List<ItemWrite> writes, int keysPerRead, Deadline deadline) {
     List<ItemWrite> admitted = new ArrayList<>(writes.size());
     for (ItemWrite write : writes) {
       ServiceException error = meter.check(write.table(), write.action());
@@ -33,7 +34,7 @@ record MeteredCommitter(WriteCommitter committer, WriteMeter meter) {
       }
       admitted.add(reserve(write, false));
     }
-    return commit(storage, admitted, false, null, deadline);
+    return commit(storage, admitted, false, null, keysPerRead, deadline);
   }
 
   /** Commits all writes of a transaction, or none if one is throttled. */
@@ -55,6 +56,7 @@ record MeteredCommitter(WriteCommitter committer, WriteMeter meter) {
             writes.stream().map(write -> reserve(write, true)).toList(),
             true,
             token,
+            MemoryBudget.MAX_KEYS_PER_READ,
             deadline)
         : failed(errors);
   }
@@ -76,9 +78,10 @@ record MeteredCommitter(WriteCommitter committer, WriteMeter meter) {
       List<ItemWrite> writes,
       boolean transactional,
       @Nullable IdempotencyGuard token,
+      int keysPerRead,
       Deadline deadline) {
     return committer
-        .write(storage, writes, token, deadline)
+        .write(storage, writes, token, keysPerRead, deadline)
         .whenComplete(
             (results, thrown) -> {
               Throwable failure = Stages.unwrap(thrown);

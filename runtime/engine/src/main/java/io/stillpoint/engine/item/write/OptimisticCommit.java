@@ -117,7 +117,7 @@ final class OptimisticCommit {
 
   /** Reads many items in parts, to give up before they exhaust the heap. */
   private CompletionStage<List<Entry>> readWithinBudget(List<ItemWrite> writes) {
-    int limit = MemoryBudget.MAX_KEYS_PER_READ;
+    int limit = combined.first().keysPerRead;
     if (writes.size() <= limit) {
       return read(storage, writes, combined.deadline());
     }

@@ -25,6 +25,8 @@ final class PendingWrite {
   /** The transaction's idempotency token, or null. */
   final @Nullable IdempotencyGuard token;
 
+  final int keysPerRead;
+
   final Deadline deadline;
 
   /**
@@ -41,6 +43,7 @@ final class PendingWrite {
       StorageEngine storage,
       List<ItemWrite> writes,
       @Nullable IdempotencyGuard token,
+      int keysPerRead,
       Deadline deadline,
       RequestTimer timer) {
     this.timer = timer;
@@ -48,6 +51,7 @@ final class PendingWrite {
     this.storage = storage;
     this.writes = writes;
     this.token = token;
+    this.keysPerRead = keysPerRead;
     this.deadline = deadline;
     keys = new ArrayList<>(writes.size());
     boolean blind = true;

@@ -50,6 +50,7 @@ public final class WriteCommitter {
    *
    * @param writes one or more writes to distinct items on this instance
    * @param token the transaction's idempotency token, or null
+   * @param keysPerRead the most stored items to read before the memory budget covers them
    * @return one result per write, in order. Fails with {@link ActionsFailedException} if an action
    *     fails, or with an error of {@link OptimisticCommit#run}
    * @throws StaleRevisionException if a table's writes are paused
@@ -58,9 +59,11 @@ public final class WriteCommitter {
       StorageEngine storage,
       List<ItemWrite> writes,
       @Nullable IdempotencyGuard token,
+      int keysPerRead,
       Deadline deadline) {
     requireNotPaused(writes);
-    PendingWrite write = new PendingWrite(storage, writes, token, deadline, timers.of(deadline));
+    PendingWrite write =
+        new PendingWrite(storage, writes, token, keysPerRead, deadline, timers.of(deadline));
     if (queues.add(write)) {
       run(new CombinedWrite(write));
     } else {
