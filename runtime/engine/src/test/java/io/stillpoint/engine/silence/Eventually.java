@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /** Repeats a step that fails while a lock is held, or while the machine is busy. */
-final class Eventually {
+public final class Eventually {
   /** Shorter for a mutant, which is expected to use it up. */
   private static final long DEFAULT_SECONDS =
       Eventually.class.getClassLoader() instanceof MutantLoader ? 30 : 120;
@@ -18,7 +18,7 @@ final class Eventually {
 
   private Eventually() {}
 
-  static void run(String goal, Runnable step) {
+  public static void run(String goal, Runnable step) {
     get(
         goal,
         () -> {
@@ -27,7 +27,7 @@ final class Eventually {
         });
   }
 
-  static <T> T get(String goal, Supplier<T> step) {
+  public static <T> T get(String goal, Supplier<T> step) {
     Deadline end = Deadline.after(LIMIT);
     while (true) {
       try {

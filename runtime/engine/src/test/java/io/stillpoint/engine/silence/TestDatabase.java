@@ -28,11 +28,11 @@ import java.util.function.IntFunction;
  *
  * @param connector starts an instance that reaches the database through a given local port
  */
-record TestDatabase(
+public record TestDatabase(
     int port, BiFunction<Integer, StatusListener, RemoteInstance<?>> connector, Runnable drop) {
   private static final String INSTANCE = Server.INSTANCE;
 
-  static TestDatabase onPostgres(RestartableServer server) {
+  public static TestDatabase onPostgres(RestartableServer server) {
     String data = createDatabase(server);
     return onPostgres(server, port -> postgresSettings(port, data));
   }
@@ -67,7 +67,7 @@ record TestDatabase(
     }
   }
 
-  static TestDatabase onMongo() {
+  public static TestDatabase onMongo() {
     String name = MongoTestServer.createDatabase();
     List<String> config = MongoTestServer.config(INSTANCE, name);
     return new TestDatabase(
@@ -83,7 +83,7 @@ record TestDatabase(
         () -> MongoTestServer.dropDatabase(name));
   }
 
-  static TestDatabase onCassandra() {
+  public static TestDatabase onCassandra() {
     String keyspace = CassandraTestServer.newKeyspace();
     List<String> config = CassandraTestServer.config(INSTANCE, keyspace);
     return new TestDatabase(
