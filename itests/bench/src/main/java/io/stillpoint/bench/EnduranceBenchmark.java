@@ -50,7 +50,7 @@ record EnduranceBenchmark(WorkloadOptions options, Report report) {
     TRIGGER_LAG("trigger lag s", 2),
     ARCHIVE_LAG("archive lag s", 2),
     TTL_LAG("TTL lag s", 5),
-    ITEMS("items", 0),
+    EXPIRING("expiring items", 1_000),
     HEAP("live heap MB", 4),
     P99("put p99 ms", 10);
 
@@ -95,7 +95,7 @@ record EnduranceBenchmark(WorkloadOptions options, Report report) {
 
       CheckedWrites writes = new CheckedWrites(table, period.dividedBy(5));
       try (Load load = Load.paced(server.client().endpoint(), CLIENTS, rate, writes)) {
-        evaluateTrends(observe(server, table, load, period));
+        evaluateTrends(observe(server, table, writes, load, period));
         report.evaluate(
             Goal.atLeast("Sustained puts", "the intended rate", 0.98), load.rate() / rate);
         load.throwIfFailed();
@@ -127,7 +127,8 @@ record EnduranceBenchmark(WorkloadOptions options, Report report) {
 
   /** Prints and returns the figures of each period. */
   private List<Map<Series, Double>> observe(
-      ServerProcess server, ProductionTable table, Load load, Duration length) throws Exception {
+      ServerProcess server, ProductionTable table, CheckedWrites writes, Load load, Duration length)
+      throws Exception {
     report.line(
         "period  puts/s%s",
         Stream.of(Series.values())
@@ -140,7 +141,8 @@ record EnduranceBenchmark(WorkloadOptions options, Report report) {
       Load.Period puts = load.nextPeriod();
       figures.put(Series.P99, puts.percentileMillis(99));
       figures.put(Series.HEAP, HeapProbe.liveBytes(server.pid()) / (double) (1 << 20));
-      figures.put(Series.ITEMS, (double) table.countItems());
+      figures.put(
+          Series.EXPIRING, Math.max(0.0, (double) table.countItems() - writes.lastingItemCount()));
       periods.add(figures);
       report.line(
           "%6d %7.0f%s",

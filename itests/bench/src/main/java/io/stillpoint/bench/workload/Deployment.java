@@ -145,7 +145,6 @@ public final class Deployment implements Closeable {
     Scratch peer = new Scratch(Files.createTempDirectory(folder.path(), "peer"));
     for (String file :
         List.of(
-            "keys/master.key",
             "etc/stillpoint.cfg",
             "etc/io.stillpoint.backup.cfg",
             "etc/io.stillpoint." + backend + "-main.cfg")) {
