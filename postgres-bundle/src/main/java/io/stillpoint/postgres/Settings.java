@@ -349,7 +349,7 @@ public record Settings(
         epochMark);
   }
 
-  /** Autovacuum removes them, and altering a table regularly would keep canceling it. */
+  /** Reads of the outbox skip them, and altering a table regularly would cancel its autovacuum. */
   @Override
   public boolean purgesDeletedEntries() {
     return true;

@@ -2,6 +2,7 @@ package io.stillpoint.postgres.storage;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.postgres.catalog.Fence;
 import io.stillpoint.postgres.catalog.Relation;
@@ -71,6 +72,12 @@ final class BulkLoader {
     Relation relation = Relation.of(table.table(), space);
     Fence.find(session, table.table()).require(table, true);
     List<RowStatements.Row> rows = toSortedRows(relation, entries);
+    if (space == Spaces.PENDING) {
+      Sql lowering = new OutboxStart(table.table()).appendLowering(new Sql(), rows.get(0).key());
+      try (PreparedStatement statements = session.preparePipeline(lowering)) {
+        statements.execute();
+      }
+    }
     if (useCopy && tryCopy(session, relation, rows)) {
       return true;
     }

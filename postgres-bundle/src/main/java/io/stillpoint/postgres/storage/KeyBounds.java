@@ -2,6 +2,7 @@ package io.stillpoint.postgres.storage;
 
 import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.catalog.StoredKey;
 import java.nio.ByteBuffer;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * if a bound is longer than the prefix.
  */
 final class KeyBounds {
+  private final Relation relation;
+
   /** The inclusive lower bound. */
   private final StoredKey from;
 
@@ -27,7 +30,12 @@ final class KeyBounds {
   private final KeyRange.@Nullable Segment segment;
 
   private KeyBounds(
-      byte[] from, byte @Nullable [] to, boolean backwards, KeyRange.@Nullable Segment segment) {
+      Relation relation,
+      byte[] from,
+      byte @Nullable [] to,
+      boolean backwards,
+      KeyRange.@Nullable Segment segment) {
+    this.relation = relation;
     this.from = StoredKey.of(from);
     this.to = to == null ? null : StoredKey.of(to);
     this.backwards = backwards;
@@ -37,12 +45,16 @@ final class KeyBounds {
   static KeyBounds of(Relation relation, KeyRange range) {
     byte[] to = range.end() == null ? relation.endKey() : relation.prefixed(range.end().joined());
     return new KeyBounds(
-        relation.prefixed(range.first().joined()), to, range.backwards(), range.segment());
+        relation,
+        relation.prefixed(range.first().joined()),
+        to,
+        range.backwards(),
+        range.segment());
   }
 
   /** Returns the bounds from a stored key, inclusive, to the end of the space. */
   static KeyBounds from(Relation relation, byte[] key) {
-    return new KeyBounds(key, relation.endKey(), false, null);
+    return new KeyBounds(relation, key, relation.endKey(), false, null);
   }
 
   /** Returns whether both bounds exist and fit in the column {@code p}. */
@@ -63,7 +75,11 @@ final class KeyBounds {
   }
 
   String where() {
-    StringBuilder where = new StringBuilder(" WHERE p >= ?");
+    String lowest =
+        relation.prefix() == Spaces.PENDING
+            ? "greatest(?, " + OutboxStart.expression(relation) + ")"
+            : "?";
+    StringBuilder where = new StringBuilder(" WHERE p >= " + lowest);
     if (from.tail().length > 0) {
       where.append(" AND (p, t) >= (?, ?)");
     }

@@ -75,6 +75,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
   private volatile @Nullable String joinedDeployment;
   private final ThreadPoolExecutor executor;
   private final Committer committer;
+  private final OutboxAdvancer outboxes;
   private final BlockingCalls calls;
   private final BulkConnections bulk;
   private final GroupedReads reads;
@@ -116,6 +117,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
             (task, closed) -> task.run());
     calls = new BlockingCalls("stillpoint-postgres-read", connections);
     committer = new Committer(this::data, connections, executor);
+    outboxes = new OutboxAdvancer(this::data, executor);
     reads = new GroupedReads(this::data, executor, calls);
     bulk = new BulkConnections(connections, permits);
     ranges = new RangeRouter(this::data, executor, calls, bulk);
@@ -226,7 +228,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
     } catch (StorageException e) {
       return CompletableFuture.failedStage(e);
     }
-    return committer.commit(batch, deadline);
+    return outboxes.observe(batch, committer.commit(batch, deadline));
   }
 
   /** Fails on the caller's thread if the instance is not connected, to avoid a needless handoff. */

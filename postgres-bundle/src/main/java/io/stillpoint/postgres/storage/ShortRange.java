@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.postgres.database.Sql;
@@ -38,9 +39,14 @@ final class ShortRange {
     return request;
   }
 
-  /** Returns whether {@link #read} can attempt the request. */
+  /**
+   * Returns whether {@link #read} can attempt the request. The pages of a change log vary too much,
+   * and reads of its outbox must begin at the {@link OutboxStart}.
+   */
   boolean isSupported() {
     return request.range() instanceof KeyRange.OfPartition
+        && request.space() != Spaces.PENDING
+        && request.space() != Spaces.STREAM
         && request.fetch() == Fetch.VALUES
         && bounds.isWithinPrefix();
   }

@@ -2,12 +2,17 @@ package io.stillpoint.postgres.storage;
 
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.postgres.catalog.StoredKey;
 import io.stillpoint.postgres.database.Sql;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the net effect of the batches that a transaction has accepted so far. */
@@ -16,7 +21,13 @@ final class WriteSet {
   private final SortedMap<String, SortedMap<StoredKey, RowStatements.Row>> relations =
       new TreeMap<>();
 
+  private final Map<TableId, StoredKey> lowestOutboxPuts = new LinkedHashMap<>();
+
   void add(RowChange change) {
+    if (change.change().space() == Spaces.PENDING && change.change().kind() == Change.Kind.PUT) {
+      lowestOutboxPuts.merge(
+          change.change().table(), change.key(), BinaryOperator.minBy(StoredKey::compareTo));
+    }
     if (change.change().kind() != Change.Kind.CHECK) {
       // The stored row has the version that the first change to it expected.
       rows(change)
@@ -47,7 +58,7 @@ final class WriteSet {
     return relations.computeIfAbsent(change.relation().name(), name -> new TreeMap<>());
   }
 
-  /** Appends at most two statements per relation, each ending with a semicolon. */
+  /** Appends the statements, each ending with a semicolon. */
   Sql appendTo(Sql sql) {
     boolean hasPuts = false;
     for (var relation : relations.entrySet()) {
@@ -62,6 +73,7 @@ final class WriteSet {
         hasPuts = true;
       }
     }
+    lowestOutboxPuts.forEach((table, key) -> new OutboxStart(table).appendLowering(sql, key));
     // Checks and deletes may write nothing, but the state they observed must still be replicated
     // before they are acknowledged.
     return hasPuts ? sql : sql.append(RowStatements.EMIT_WAL_RECORD + ";");

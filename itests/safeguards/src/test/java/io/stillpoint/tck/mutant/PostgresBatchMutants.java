@@ -14,6 +14,7 @@ final class PostgresBatchMutants {
   private static final String DATABASE = "io.stillpoint.postgres.database.DatabaseTest#";
   private static final String KEY_STAYS_LOCKED = "DDB-11/evaluated";
   private static final String OWNERS = "io.stillpoint.postgres.storage.OwnerLocksTest#";
+  private static final String OUTBOX = "io.stillpoint.postgres.storage.OutboxStartTest#";
   private static final String WAITS = "DDB-5/alter-waits";
   private static final String LOST = "io.stillpoint.postgres.snapshot.LostCommitTest#";
 
@@ -21,6 +22,16 @@ final class PostgresBatchMutants {
 
   static List<Mutant> all() {
     return List.of(
+        Mutant.ofPostgres(
+                "late writer leaves the outbox start",
+                OUTBOX + "findsRowsThatCommitBelowStart",
+                "NET-2/late")
+            .edit("storage/OutboxStart.java", "WHERE ? <", "WHERE false AND ? <"),
+        Mutant.ofPostgres(
+                "outbox start passes a committing writer",
+                OUTBOX + "staysWhileWriterCommits",
+                "NET-2/late")
+            .edit("storage/OutboxStart.java", "PERFORM pg_advisory_xact_lock(", "PERFORM ("),
         Mutant.ofPostgres(
                 "group statement skips its stripe locks",
                 LOCKS + "putWaitsForAbsenceCheck",
