@@ -60,7 +60,8 @@ enum SimulatorMutant {
 
   /** A read-only source's stream gives empty pages, and a migration finishes on their word. */
   SILENT_STREAM(
-      new Mutant.Edit("changelog/stream/StreamReader.java", "&& !caughtUp &&", "&& false &&"),
+      new Mutant.Edit(
+          "changelog/stream/StreamReader.java", "page.records().isEmpty() &&", "false &&"),
       new Mutant.Edit("migration/MigrationWorker.java", "!draining.trustsStream()", "false")),
 
   /** A migration's copy is exported before it has all items: the edit negates {@code complete}. */

@@ -31,7 +31,6 @@ import io.stillpoint.support.concurrent.Stages;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,12 +47,12 @@ public record ChangeLog(
     TableHandle table,
     StorageEngine storage,
     Supplier<Deadline> deadlines,
+    HeadLocator locator,
     @Nullable TableRevision holder) {
-  private static final int CHUNKS_PER_READ = 100;
   private static final long BYTES_PER_READ = 512 << 10;
 
   public ChangeLog(TableHandle table, StorageEngine storage, Supplier<Deadline> deadlines) {
-    this(table, storage, deadlines, null);
+    this(table, storage, deadlines, new HeadLocator(), null);
   }
 
   /** Returns where an entry of the log is stored. Several logs share a holder. */
@@ -72,11 +71,11 @@ public record ChangeLog(
   }
 
   public LogHead head() {
-    return LogHead.decode(read(LogHead.KEY));
+    return locator.read(this);
   }
 
   /**
-   * Reads at least one chunk and about half a megabyte at most.
+   * Reads at least one chunk and about half a megabyte at most, before compression.
    *
    * @param from the first chunk, which must be less than {@code to}
    * @param to the exclusive end, at most {@link LogHead#next}
@@ -87,14 +86,23 @@ public record ChangeLog(
   }
 
   List<Chunk> chunks(long from, long to, Fetch fetch) {
+    return chunks(from, to, fetch, BYTES_PER_READ);
+  }
+
+  /** Like {@link #chunks(long, long)}, with a limit that only the last chunk exceeds. */
+  public List<Chunk> chunks(long from, long to, Fetch fetch, long maxBytes) {
     EntryKey first = locate(Chunk.key(from));
     KeyRange range =
         new KeyRange.OfPartition(
             first.partition(), new SortRange(first.sort(), Chunk.key(to).sort()), false);
     List<Chunk> chunks = new ArrayList<>();
-    for (Entry entry : range(Spaces.STREAM, range, CHUNKS_PER_READ, fetch).entries()) {
-      if (entry.key().equals(locate(Chunk.key(from + chunks.size())))) {
-        chunks.add(Chunk.decode(from + chunks.size(), entry.value()));
+    long bytes = 0;
+    for (Entry entry :
+        range(Spaces.STREAM, range, Chunk.CHUNKS_PER_PARTITION, maxBytes, fetch).entries()) {
+      if (bytes < maxBytes && entry.key().equals(locate(Chunk.key(from + chunks.size())))) {
+        Chunk chunk = Chunk.decode(from + chunks.size(), entry.value());
+        chunks.add(chunk);
+        bytes += fetch == Fetch.VALUES ? chunk.plainLength() : 0;
       }
     }
     if (chunks.isEmpty()) {
@@ -143,6 +151,15 @@ public record ChangeLog(
         .allMatch(oldest -> OutboxKey.of(oldest).time() >= time);
   }
 
+  /**
+   * Returns whether the outbox is empty from the floor on. If so, a head that is read afterward and
+   * {@linkplain #isAtFloor is at the floor} covers every write that was acknowledged before.
+   */
+  public boolean isDrainedFromFloor() {
+    return holder != null
+        || outbox(OutboxKey.since(settings().floor()), false, 1, Fetch.KEYS).entries().isEmpty();
+  }
+
   /** Returns whether the log still has the records before a place that was its end. */
   public boolean reaches(Bookmark formerEnd) {
     LogHead head = head();
@@ -168,11 +185,9 @@ public record ChangeLog(
    * Nobody else may use the log meanwhile. The chunks stay until the table is deleted.
    */
   public void discard() {
-    LogHead head = head();
-    commit(
-        List.of(
-            put(LogHead.KEY, Expectation.any(), head.trimmedTo(head.next(), Map.of()).encode()),
-            delete(ArchiveCheckpoint.KEY, Expectation.any())));
+    List<Change> changes = new ArrayList<>(HeadLocator.reset(this));
+    changes.add(delete(ArchiveCheckpoint.KEY, Expectation.any()));
+    commit(changes);
   }
 
   /** Reads a page of any space of the table. */
@@ -195,7 +210,7 @@ public record ChangeLog(
   }
 
   /** Returns whether the mark has reached the floor, so that only a fence can advance it. */
-  boolean isAtFloor(LogHead head) {
+  public boolean isAtFloor(LogHead head) {
     return head.mark() == settings().floor();
   }
 

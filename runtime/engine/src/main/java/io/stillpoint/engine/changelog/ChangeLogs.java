@@ -1,11 +1,14 @@
 package io.stillpoint.engine.changelog;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -68,6 +71,11 @@ public final class ChangeLogs implements AutoCloseable {
   private final TableAccess access;
   private final Sequencer sequencer;
   private final TablePoller<Maintenance> poller;
+  private final LoadingCache<TableId, HeadLocator> locators =
+      Caffeine.newBuilder()
+          .expireAfterAccess(Duration.ofHours(1))
+          .executor(Runnable::run)
+          .build(table -> new HeadLocator());
 
   public ChangeLogs(BackendDirectory backends, TableDirectory tables, TableWatcher watcher) {
     this.backends = backends;
@@ -117,7 +125,8 @@ public final class ChangeLogs implements AutoCloseable {
           account,
           ref,
           deadlines.get(),
-          (table, storage) -> call.apply(new ChangeLog(table, storage, deadlines)));
+          (table, storage) ->
+              call.apply(new ChangeLog(table, storage, deadlines, locators.get(table.id()), null)));
     } catch (ServiceException e) {
       if (e.type() != ErrorType.RESOURCE_NOT_FOUND) {
         throw e;

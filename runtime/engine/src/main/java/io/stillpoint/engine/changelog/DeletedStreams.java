@@ -115,7 +115,8 @@ public final class DeletedStreams {
   private boolean copy(ChangeLog log, LogHead head, Deadline until) {
     TableId table = log.table().id();
     TableRevision holder = createHolder(log);
-    ChangeLog copy = new ChangeLog(log.table(), log.storage(), log.deadlines(), holder);
+    ChangeLog copy =
+        new ChangeLog(log.table(), log.storage(), log.deadlines(), new HeadLocator(), holder);
     BatchSizer sizer =
         backends.batchSizers().get(log.table().instance(), table, "save log", MAX_CHUNKS_PER_LOAD);
     long next = progress.getOrDefault(table, head.first());
@@ -136,7 +137,7 @@ public final class DeletedStreams {
         return false;
       }
     }
-    load(copy, Map.of(LogHead.KEY, head.encode()));
+    load(copy, Map.of(HeadLocator.ROOT, head.encode()));
     return true;
   }
 
@@ -202,8 +203,11 @@ public final class DeletedStreams {
               .service()
               .describe(holderOf(table.definition()).id(), deadline)
               .filter(holder -> holder.state() == TableState.LIVE)
-              .map(holder -> new ChangeLog(handle, lease.service(), () -> deadline, holder.at()))
-              .filter(log -> log.read(LogHead.KEY) != null)
+              .map(
+                  holder ->
+                      new ChangeLog(
+                          handle, lease.service(), () -> deadline, new HeadLocator(), holder.at()))
+              .filter(log -> log.read(HeadLocator.ROOT) != null)
               .orElseThrow(TableDirectory::notFound));
     }
   }

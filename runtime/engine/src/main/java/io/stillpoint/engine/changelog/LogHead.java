@@ -9,6 +9,7 @@ import io.stillpoint.format.table.UnsupportedFormatException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The extent of a table's log. Every change to the log replaces the head conditionally, which
@@ -26,6 +27,7 @@ import java.util.Map;
  * @param streams the chunks of each stream that the sequencer has seen, by stream ID
  * @param trimmed the end of each shard's last trimmed record. A consumer that has got this far has
  *     missed nothing
+ * @param key where the head was read; see {@link HeadLocator}
  * @param expectation holds while the stored head is still this one
  */
 public record LogHead(
@@ -37,9 +39,8 @@ public record LogHead(
     long consumed,
     Map<Long, Span> streams,
     Map<ShardKey, Bookmark> trimmed,
+    EntryKey key,
     Expectation expectation) {
-  static final EntryKey KEY = new EntryKey(Bytes.utf8("head"), Bytes.EMPTY);
-
   private static final byte FORMAT = 3;
   private static final int TRIMMED_ENTRY_BYTES = 2 * (Long.BYTES + Integer.BYTES);
 
@@ -69,7 +70,7 @@ public record LogHead(
 
   LogHead trimmedTo(long newFirst, Map<ShardKey, Bookmark> newTrimmed) {
     return new LogHead(
-        newFirst, next, nonce, time, mark, consumed, streams, newTrimmed, expectation);
+        newFirst, next, nonce, time, mark, consumed, streams, newTrimmed, key, expectation);
   }
 
   Bytes encode() {
@@ -82,9 +83,9 @@ public record LogHead(
     out.put(FORMAT).putLong(first).putLong(next).putLong(time).putLong(mark).putLong(consumed);
     out.putInt(nonce).putInt(trimmed.size());
     trimmed.forEach(
-        (key, end) ->
-            out.putLong(key.stream())
-                .putInt(key.shard())
+        (shard, end) ->
+            out.putLong(shard.stream())
+                .putInt(shard.shard())
                 .putLong(end.position())
                 .putInt(end.nonce()));
     streams.forEach((id, span) -> out.putLong(id).putLong(span.start()).putLong(span.end()));
@@ -92,9 +93,19 @@ public record LogHead(
   }
 
   /** Decodes the stored head, which is null for an empty log. */
-  static LogHead decode(Entry entry) {
+  static LogHead decode(@Nullable Entry entry) {
     if (entry == null) {
-      return new LogHead(0, 0, Chunk.NO_NONCE, 0, 0, 0, Map.of(), Map.of(), Expectation.absent());
+      return new LogHead(
+          0,
+          0,
+          Chunk.NO_NONCE,
+          0,
+          0,
+          0,
+          Map.of(),
+          Map.of(),
+          HeadLocator.ROOT,
+          Expectation.absent());
     }
     ByteBuffer in = ByteBuffer.wrap(entry.value().array());
     UnsupportedFormatException.check("The change log", in.get(), FORMAT);
@@ -122,6 +133,7 @@ public record LogHead(
         consumed,
         Map.copyOf(streams),
         Map.copyOf(trimmed),
+        entry.key(),
         Expectation.unchanged(entry));
   }
 }

@@ -191,7 +191,7 @@ public final class Sequencer {
     }
     long first = head.first() + changes.size();
     LogHead trimmed = head.trimmedTo(first, lastRecordsBefore(first, log, head));
-    changes.add(0, log.put(LogHead.KEY, head.expectation(), trimmed.encode()));
+    changes.addAll(0, HeadLocator.replace(log, trimmed));
     log.commit(changes);
     return true;
   }

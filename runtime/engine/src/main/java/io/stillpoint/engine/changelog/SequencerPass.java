@@ -46,6 +46,9 @@ final class SequencerPass {
   /** Exceeds the changes for the head and for the chunks of MAX_BYTES, each with a dirty key. */
   private static final int CHANGES_FOR_CHUNKS = 200;
 
+  /** The deletion notes of one commit. For many more, PostgreSQL would lock the whole table. */
+  private static final int MAX_NOTES = 250;
+
   /** A log that is further ahead than this has met a wrong clock. */
   private static final Duration MAX_SKEW = Duration.ofSeconds(1);
 
@@ -54,8 +57,7 @@ final class SequencerPass {
   private final Instant start;
   private final List<Change> changes = new ArrayList<>();
   private final Map<Bytes, Change> deletionNotes = new HashMap<>();
-  private final List<LogRecord> chunk = new ArrayList<>();
-  private long chunkBytes;
+  private Chunk.Builder chunk = new Chunk.Builder();
   private long nextChunk;
   private int lastNonce;
   private long time;
@@ -112,16 +114,19 @@ final class SequencerPass {
             consumed + (mark == head.mark() ? head.consumed() : 0),
             spans(remaining == DRAINED),
             head.trimmed(),
+            head.key(),
             head.expectation());
     if (changes.isEmpty() && next.equals(head)) {
       return remaining;
     }
-    changes.add(0, log.put(LogHead.KEY, head.expectation(), next.encode()));
+    changes.addAll(0, HeadLocator.replace(log, next));
     if (!log.commit(changes).isEmpty()) {
       // Another server ran a pass first.
       return keys.isEmpty() ? WriteTimes.of(start) : OutboxKey.of(keys.get(0)).time();
     }
-    deleteDeletionNotes(Math.min(MIN_RECORDS, maxRecords));
+    // During a swap, each change brings a dirty key.
+    int notes = log.table().definition().swap() == null ? MAX_NOTES : MIN_RECORDS;
+    deleteDeletionNotes(Math.min(Math.min(notes, limit), maxRecords));
     return remaining;
   }
 
@@ -201,7 +206,7 @@ final class SequencerPass {
                           Spaces.PENDING,
                           entry.key(),
                           Expectation.unchanged(entry))
-                      .ownedBy(LogHead.KEY)));
+                      .ownedBy(head.key())));
       consumed += batch.size();
     }
     endChunk();
@@ -210,8 +215,7 @@ final class SequencerPass {
 
   private void append(Entry entry) {
     ChangeRecord change = ChangeRecord.read(ByteBuffer.wrap(entry.value().array()));
-    int nonce = chunk.isEmpty() ? Chunk.newNonce() : chunk.get(0).nonce();
-    chunk.add(new LogRecord(Chunk.firstPosition(nextChunk) + chunk.size(), nonce, time, change));
+    chunk.add(time, entry.value());
     if (change.isRemoval()) {
       deletionNotes.put(
           change.digest(),
@@ -219,20 +223,19 @@ final class SequencerPass {
               ChangeRecord.deletionNoteKey(change.digest()),
               Expectation.writtenBy(change.batch())));
     }
-    chunkBytes += change.length();
     size += (int) Math.max(1, change.length() / RECORD_BYTES);
-    if (chunkBytes >= Chunk.TARGET_BYTES || chunk.size() == Chunk.MAX_RECORDS) {
+    if (chunk.isFull()) {
       endChunk();
     }
   }
 
   private void endChunk() {
     if (!chunk.isEmpty()) {
+      int nonce = Chunk.newNonce();
       changes.add(
-          log.put(Chunk.key(nextChunk++), Expectation.any(), Chunk.of(chunk, lastNonce).value()));
-      lastNonce = chunk.get(0).nonce();
-      chunk.clear();
-      chunkBytes = 0;
+          log.put(Chunk.key(nextChunk++), Expectation.any(), chunk.encode(nonce, lastNonce)));
+      lastNonce = nonce;
+      chunk = new Chunk.Builder();
     }
   }
 

@@ -57,10 +57,7 @@ final class ChangeLogMutants {
                 "false"),
         Mutant.ofEngine(
                 "does not fence other sequencers", LOG + "fencesSequencerThatPaused", "DDB-6/once")
-            .edit(
-                "changelog/SequencerPass.java",
-                "LogHead.KEY, head.expectation()",
-                "LogHead.KEY, Expectation.any()"),
+            .edit("changelog/HeadLocator.java", "head.expectation()", "Expectation.any()"),
         Mutant.ofEngine(
                 "trims unarchived records", LOG + "keepsUnarchivedRecords", "DDB-6/unarchived")
             .edit("changelog/Sequencer.java", "log.settings().hasRecovery()", "false"),

@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.WriteId;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Describes one change to one item. The keys and images are canonical JSON, and an image is empty
@@ -29,6 +30,10 @@ public record ChangeRecord(
     Bytes oldImage,
     Bytes newImage) {
   private static final byte FORMAT = 1;
+
+  /** Has an {@link ImageDelta} from the new image in place of the old image. */
+  private static final byte DELTA_FORMAT = 2;
+
   private static final int FIXED_LENGTH = 2 + WriteId.LENGTH + 2 * Long.BYTES + 6 * Integer.BYTES;
   private static final List<Event> EVENTS_BY_CODE =
       List.of(Event.INSERT, Event.MODIFY, Event.REMOVE, Event.EXPIRE);
@@ -50,20 +55,16 @@ public record ChangeRecord(
     return new EntryKey(Bytes.utf8("deleted/").concat(digest), Bytes.EMPTY);
   }
 
-  /** Returns the length of the encoded record in bytes. */
+  /** Returns the length in bytes with both images in full. The encoding has at least half. */
   public int length() {
     return FIXED_LENGTH + digest.length() + keys.length() + oldImage.length() + newImage.length();
   }
 
   public Bytes encode() {
-    ByteBuffer out = ByteBuffer.allocate(length());
-    write(out);
-    return Bytes.wrap(out.array());
-  }
-
-  /** Encodes this record at the position of a buffer. */
-  public void write(ByteBuffer out) {
-    out.put(FORMAT)
+    Optional<Bytes> delta = ImageDelta.encode(oldImage.array(), newImage.array());
+    Bytes storedOld = delta.orElse(oldImage);
+    ByteBuffer out = ByteBuffer.allocate(length() - oldImage.length() + storedOld.length());
+    out.put(delta.isPresent() ? DELTA_FORMAT : FORMAT)
         .put((byte) EVENTS_BY_CODE.indexOf(event))
         .putLong(batch.high())
         .putLong(batch.low());
@@ -71,8 +72,9 @@ public record ChangeRecord(
     writeBytes(out, digest);
     out.putInt(hash).putInt(size);
     writeBytes(out, keys);
-    writeBytes(out, oldImage);
+    writeBytes(out, storedOld);
     writeBytes(out, newImage);
+    return Bytes.wrap(out.array());
   }
 
   /**
@@ -81,20 +83,24 @@ public record ChangeRecord(
    * @throws IllegalArgumentException if it has an unsupported format
    */
   public static ChangeRecord read(ByteBuffer in) {
-    if (in.get() != FORMAT) {
-      throw new IllegalArgumentException("the change record is not in format " + FORMAT);
+    byte format = in.get();
+    if (format != FORMAT && format != DELTA_FORMAT) {
+      throw new IllegalArgumentException("the change record has the unknown format " + format);
     }
+    Event event = EVENTS_BY_CODE.get(in.get());
+    WriteId batch = new WriteId(in.getLong(), in.getLong());
+    long streamId = in.getLong();
+    long recoveryId = in.getLong();
+    Bytes digest = readBytes(in);
+    int hash = in.getInt();
+    int size = in.getInt();
+    Bytes keys = readBytes(in);
+    Bytes storedOld = readBytes(in);
+    Bytes newImage = readBytes(in);
+    Bytes oldImage =
+        format == DELTA_FORMAT ? ImageDelta.decode(storedOld.array(), newImage.array()) : storedOld;
     return new ChangeRecord(
-        EVENTS_BY_CODE.get(in.get()),
-        new WriteId(in.getLong(), in.getLong()),
-        in.getLong(),
-        in.getLong(),
-        readBytes(in),
-        in.getInt(),
-        in.getInt(),
-        readBytes(in),
-        readBytes(in),
-        readBytes(in));
+        event, batch, streamId, recoveryId, digest, hash, size, keys, oldImage, newImage);
   }
 
   private static void writeBytes(ByteBuffer out, Bytes bytes) {

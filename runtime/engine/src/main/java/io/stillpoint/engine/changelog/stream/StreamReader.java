@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.engine.changelog.Bookmark;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.changelog.Chunk;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +48,9 @@ public final class StreamReader {
   /** Bounds the work of a request whose shard has few of the log's records. */
   private static final int MAX_READS = 16;
 
+  /** A page with so many records is returned without a further round trip. */
+  private static final int ENOUGH_RECORDS = 100;
+
   private final ChangeLog log;
   private final Sequencer sequencer;
   private final StreamRef ref;
@@ -63,23 +68,37 @@ public final class StreamReader {
    */
   public record Records(Shard shard, List<LogRecord> records, @Nullable ShardIterator next) {}
 
-  /**
-   * Opens a stream and sequences recent writes, so that readers need not wait for the background
-   * task.
-   */
+  /** Opens a stream. */
   public StreamReader(ChangeLog log, Sequencer sequencer, StreamRef ref) {
     this.log = log;
     this.sequencer = sequencer;
     this.ref = ref;
     now = sequencer.clock().instant();
-    try {
-      caughtUp = sequencer.catchUp(log, Deadline.after(SEQUENCING_BUDGET));
-    } catch (TransientException e) {
-      LOG.debug("Reading {} without its latest records: {}", ref.arn(), e.getMessage());
-    }
+    boolean drained = orFalse(log::isDrainedFromFloor);
     // This read also confirms that the definition is current.
     head = log.head();
+    caughtUp = drained && log.isAtFloor(head);
     stream = find(log.table().definition(), ref, now);
+    if (!stream.isEnabled() && !span().isClosed()) {
+      // Only a pass closes a stream.
+      tryToCatchUp();
+    }
+  }
+
+  /** Sequences recent writes, so that the reader need not wait for the background task. */
+  private void tryToCatchUp() {
+    caughtUp = orFalse(() -> sequencer.catchUp(log, Deadline.after(SEQUENCING_BUDGET)));
+    head = log.head();
+  }
+
+  /** Runs a step on the outbox. The log stays readable if the step fails. */
+  private boolean orFalse(BooleanSupplier step) {
+    try {
+      return step.getAsBoolean();
+    } catch (TransientException e) {
+      LOG.debug("Reading {} without its latest records: {}", ref.arn(), e.getMessage());
+      return false;
+    }
   }
 
   /** Returns a table's readable stream with the given label. */
@@ -262,6 +281,31 @@ public final class StreamReader {
           ErrorType.EXPIRED_ITERATOR,
           "Iterator expired. The iterator was created at " + from.issued());
     }
+    Records page = readSequenced(from, limit, memory);
+    if (!hasEnough(page.records(), limit) && endsAtOutbox(page)) {
+      tryToCatchUp();
+      page = readSequenced(from, limit, memory);
+    }
+    if (page.records().isEmpty() && endsAtOutbox(page)) {
+      requireCaughtUp();
+      page = readSequenced(from, limit, memory);
+    }
+    return page;
+  }
+
+  private static boolean hasEnough(List<LogRecord> records, int limit) {
+    return records.size() >= Math.min(limit, ENOUGH_RECORDS);
+  }
+
+  /**
+   * Returns whether a page has reached the end of the log, and more records may await sequencing.
+   */
+  private boolean endsAtOutbox(Records page) {
+    ShardIterator next = page.next();
+    return !caughtUp && next != null && Chunk.numberAt(next.position()) >= endChunk();
+  }
+
+  private Records readSequenced(ShardIterator from, int limit, MemoryBudget.Reservation memory) {
     Shard shard = new Shard(stream, from.shard());
     Bookmark next = resume(shard, from);
     if (!isBeforeEnd(next) && !isEnd(next)) {
@@ -269,15 +313,19 @@ public final class StreamReader {
     }
     List<LogRecord> records = new ArrayList<>();
     long bytes = 0;
-    for (int reads = 0; reads < MAX_READS && isBeforeEnd(next); reads++) {
+    long bytesPerRead = limit > ENOUGH_RECORDS ? MAX_PAGE_BYTES : MAX_PAGE_BYTES / 2;
+    for (int reads = 0;
+        reads < MAX_READS && isBeforeEnd(next) && !hasEnough(records, limit);
+        reads++) {
       if (memory.bytes() == 0) {
         // The size of a chunk is unknown until it has been read, and one image can have this much.
         memory.reserve(StoredItem.MAX_JSON_BYTES, log.deadlines().get());
       }
-      List<Chunk> chunks = log.chunks(Chunk.numberAt(next.position()), endChunk());
-      // Decoding copies the chunks.
-      memory.cover(bytes + 2 * chunks.stream().mapToLong(each -> each.value().length()).sum());
+      List<Chunk> chunks =
+          log.chunks(Chunk.numberAt(next.position()), endChunk(), Fetch.VALUES, bytesPerRead);
+      long stored = chunks.stream().mapToLong(each -> each.value().length()).sum();
       for (Chunk chunk : chunks) {
+        memory.cover(bytes + stored + 2L * chunk.plainLength());
         if (!chunk.bookmarkAt(next.position()).equals(next)) {
           throw rolledBack();
         }
@@ -290,10 +338,6 @@ public final class StreamReader {
         }
         next = chunk.end();
       }
-    }
-    if (records.isEmpty() && !isBeforeEnd(next) && !caughtUp && !span().isClosed()) {
-      requireCaughtUp();
-      return read(from, limit, memory);
     }
     return page(shard, records, next);
   }

@@ -51,10 +51,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -66,6 +68,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the change log without background tasks, so that each test decides when the sequencer runs.
@@ -393,6 +397,7 @@ class ChangeLogTest {
   @Test
   void trimsAfterOneDayAndExpiresIterators() {
     put("a", 1);
+    sequencer.catchUp(log, deadline());
     StreamRef ref = new StreamRef(TableRef.of("Log"), stream().label());
     ShardIterator old = new ShardIterator(ref, 0, 0, 0, Instant.now());
     clockOffset = Duration.ofHours(23);
@@ -410,17 +415,14 @@ class ChangeLogTest {
 
   @Test
   void trimsAcrossPartitionsAndKeepsRecentRecords() {
-    for (int i = 0; i < 260; i++) {
-      put("a", i);
-      sequencer.catchUp(log, deadline());
-    }
+    appendChunks(260);
     clockOffset = Duration.ofHours(25);
     sequencer.advanceTime(log, Instant.EPOCH);
     delete("a");
     sequencer.catchUp(log, deadline());
     trimAll();
     assertEquals(List.of("REMOVE"), events());
-    assertEquals(2, entries(Spaces.STREAM).size(), "the head and one chunk remain");
+    assertEquals(3, entries(Spaces.STREAM).size(), "the root, the head and one chunk remain");
   }
 
   @Test
@@ -433,6 +435,126 @@ class ChangeLogTest {
     ArchiveCheckpoint.read(log).replace(log, log.head().next(), Bytes.EMPTY);
     trimAll();
     assertEquals(List.of(), events());
+  }
+
+  /** An old snapshot makes PostgreSQL keep, and step over, every version of a key. */
+  @Test
+  @Tag("NET-2")
+  void writesFewVersionsOfAnyKey() {
+    Map<EntryKey, Integer> versions = new ConcurrentHashMap<>();
+    storage.onCommit =
+        (real, batch, deadline) -> {
+          batch.changes().stream()
+              .filter(change -> change.space() == Spaces.STREAM && change.kind() == Change.Kind.PUT)
+              .forEach(change -> versions.merge(change.key(), 1, Integer::sum));
+          return Commits.commit(real, batch, deadline);
+        };
+    appendChunks(520);
+    assertEquals(257, Collections.max(versions.values()), "the root had 255 heads and 2 pointers");
+    reload();
+    assertEquals(520, log.head().next(), "another server finds the head");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {255, 511})
+  void fencesSequencerThatPausedWhileHeadMoved(int chunks) {
+    appendChunks(chunks);
+    put("b", 1);
+    beforeNextCommit(
+        () -> {
+          List<Entry> delivered = entries(Spaces.PENDING);
+          put("b", 2);
+          new Sequencer(InstantSource.system()).catchUp(log, deadline());
+          load(Spaces.PENDING, delivered);
+        });
+    assertEquals(chunks + 2, records().size());
+  }
+
+  @Test
+  void discardsCopyThatLacksItsHead() {
+    appendChunks(256);
+    Change loss = Change.delete(created.id(), Spaces.STREAM, log.head().key(), Expectation.any());
+    MaintenanceWrites.commit(storage, log.table(), List.of(loss), deadline());
+    assertThrows(TransientException.class, log::head);
+    log.discard();
+    put("b", 1);
+    assertEquals(List.of("INSERT"), events());
+  }
+
+  @Test
+  @Tag("NET-2")
+  void readsBacklogInThreeCalls() {
+    putHundreds(3);
+    sequencer.catchUp(log, deadline());
+    put("a", 1);
+    AtomicInteger calls = countCalls();
+    assertEquals(300, firstPage().size());
+    assertEquals(3, calls.get());
+  }
+
+  @Test
+  void fillsShortPageWithUnsequencedWrites() {
+    appendChunks(1);
+    put("b", 1);
+    assertEquals(2, firstPage().size());
+  }
+
+  /** Removals are the most work, because of their deletion notes. */
+  @Test
+  @Tag("NET-2")
+  void sequencesBacklogOfRemovalsInFewCalls() {
+    for (int i = 0; i < 500; i++) {
+      put("key" + i, 1);
+    }
+    sequencer.catchUp(log, deadline());
+    for (int i = 0; i < 500; i++) {
+      delete("key" + i);
+    }
+    AtomicInteger calls = countCalls();
+    new Sequencer(InstantSource.system()).catchUp(log, deadline());
+    assertTrue(calls.get() <= 7, calls + " calls");
+  }
+
+  @Test
+  void limitsReadOfCompressedChunksByTheirPlainSize() {
+    String data = "x".repeat(200_000);
+    for (int i = 0; i < 10; i++) {
+      server.ok(
+          "PutItem",
+          "{'TableName':'Log','Item':{'h':{'S':'%d'},'v':{'S':'%s'}}}".formatted(i, data));
+    }
+    assertTrue(records().get(9).change().newImage().utf8().contains(data));
+    assertTrue(entries(Spaces.STREAM).stream().allMatch(entry -> entry.value().length() < 10_000));
+    assertEquals(3, log.chunks(0, 10).size());
+  }
+
+  private void appendChunks(int count) {
+    for (int i = 0; i < count; i++) {
+      put("a", i);
+      sequencer.catchUp(log, deadline());
+    }
+  }
+
+  private AtomicInteger countCalls() {
+    AtomicInteger calls = new AtomicInteger();
+    storage.beforeRead = real -> calls.incrementAndGet();
+    storage.onRange = request -> calls.incrementAndGet();
+    storage.onCommit =
+        (real, batch, deadline) -> {
+          calls.incrementAndGet();
+          return Commits.commit(real, batch, deadline);
+        };
+    return calls;
+  }
+
+  private List<LogRecord> firstPage() {
+    StreamRef ref = new StreamRef(TableRef.of("Log"), stream().label());
+    return new StreamReader(log, sequencer, ref)
+        .read(
+            new ShardIterator(ref, 0, 0, 0, Instant.now()),
+            1_000,
+            MemoryBudget.forResponses().newReservation())
+        .records();
   }
 
   /** Leaves an empty log whose mark is a day ahead of the writers' clock. */
