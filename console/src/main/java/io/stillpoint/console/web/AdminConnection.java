@@ -53,6 +53,10 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
     server.limiter().add(client);
   }
 
+  Client client() {
+    return client;
+  }
+
   @Override
   public void channelActive(ChannelHandlerContext context) {
     client.renewGrace();

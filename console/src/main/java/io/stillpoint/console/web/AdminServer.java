@@ -7,7 +7,6 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpResponseEncoder;
-import io.netty.handler.ssl.SslHandler;
 import io.stillpoint.listener.Admission;
 import io.stillpoint.listener.ConnectionLimiter;
 import io.stillpoint.listener.EventLoops;
@@ -15,7 +14,6 @@ import io.stillpoint.listener.RequestDecoder;
 import io.stillpoint.server.net.Evictions;
 import io.stillpoint.server.net.ListenerStatus;
 import io.stillpoint.server.net.OpenFiles;
-import io.stillpoint.server.tls.ReloadingTls;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
@@ -30,7 +28,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import javax.net.ssl.SSLEngine;
 
 /**
  * Listens on one address, and serves one request per connection. One event loop does all I/O, and
@@ -115,8 +112,11 @@ final class AdminServer implements AutoCloseable {
     @Override
     public void admit(SocketChannel channel) {
       channel.config().setAllocator(BUFFERS);
-      settings.tls().ifPresent(tls -> channel.pipeline().addLast(newTlsHandler(tls)));
       AdminConnection connection = new AdminConnection(AdminServer.this, channel);
+      settings
+          .tls()
+          .map(tls -> loops.newTlsHandler(tls.context(), connection.client()))
+          .ifPresent(channel.pipeline()::addLast);
       channel
           .pipeline()
           .addLast(new RequestDecoder(MAX_HEADER_BYTES), new HttpResponseEncoder(), connection);
@@ -129,13 +129,6 @@ final class AdminServer implements AutoCloseable {
       rejected.incrementAndGet();
       eventLoop().register(channel).addListener(ChannelFutureListener.CLOSE);
     }
-  }
-
-  private SslHandler newTlsHandler(ReloadingTls tls) {
-    SSLEngine engine = tls.context().createSSLEngine();
-    engine.setUseClientMode(false);
-    // The workers compute the handshakes, or a flood of them would delay every response.
-    return new SslHandler(engine, workers);
   }
 
   Allowance allowanceFor(WebExchange exchange) {

@@ -27,6 +27,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
   private static final int MAX_REJECTED = 16;
 
   private final ConnectionLimiter limiter;
+  private final HandshakeQueue handshakes;
   private final Admission admission;
 
   /** Accepted connections that await a decision. Confined to the listener's event loop. */
@@ -35,7 +36,8 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
   /** Rejected connections that are still open. */
   private final AtomicInteger rejected = new AtomicInteger();
 
-  Acceptor(ConnectionLimiter limiter, Admission admission) {
+  Acceptor(ConnectionLimiter limiter, HandshakeQueue handshakes, Admission admission) {
+    this.handshakes = handshakes;
     this.limiter = limiter;
     this.admission = admission;
   }
@@ -55,8 +57,8 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
   /** Admits or rejects the waiting connections, and pauses accepting while one has to wait. */
   private void admitWaiting(ChannelHandlerContext context) {
     while (!waiting.isEmpty()) {
-      Decision decision =
-          rejected.get() < MAX_REJECTED ? limiter.makeRoom(admission.limit()) : Decision.WAIT;
+      boolean keepsUp = rejected.get() < MAX_REJECTED && !handshakes.isFull();
+      Decision decision = keepsUp ? limiter.makeRoom(admission.limit()) : Decision.WAIT;
       context.channel().config().setAutoRead(decision != Decision.WAIT);
       if (decision == Decision.WAIT) {
         context

@@ -5,7 +5,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Tells the {@link ConnectionLimiter} what one connection is doing. Trust lasts only until the next
  * request, because a load balancer sends several clients' requests over one connection. Only the
- * thread that serves the connection may report events.
+ * thread that serves the connection may report events, except that a handshake's thread renews the
+ * grace period.
  */
 public final class Client {
   /** A body that arrives at 16 KiB a second keeps up with the clock. */
@@ -53,6 +54,12 @@ public final class Client {
   public void onAuthenticatedResponse() {
     renewGrace();
     authenticated = true;
+  }
+
+  /** Protects a client that waits for the server, until {@link #renewGrace}. */
+  void suspendGrace() {
+    progress = System.nanoTime();
+    graceStart = progress + MAX_UNATTENDED_NANOS;
   }
 
   /** Starts a new grace period. */

@@ -2,6 +2,7 @@ package io.stillpoint.listener;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadIoEventLoop;
@@ -17,11 +18,14 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the event loops of one listener, on daemon threads. Call the methods from any other thread.
+ * Runs the event loops and the TLS handshakes of one listener, on daemon threads. Call {@link
+ * #listen} and {@link #stop} from any other thread.
  *
  * <p>This class replaces Netty's EventLoopGroup, which signals termination on a global thread. That
  * thread lives for another second and would retain the class loader of a stopped bundle.
@@ -41,6 +45,7 @@ public final class EventLoops {
 
   private final List<EventLoop> loops = new ArrayList<>();
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
+  private final HandshakeQueue handshakes;
 
   /**
    * Creates the loops. Each starts its thread with its first task.
@@ -48,17 +53,30 @@ public final class EventLoops {
    * @param name the prefix of the threads' names
    */
   public EventLoops(String name, int threads) {
-    // Netty's own factory is needed here: its threads support fast thread-locals and buffer caches.
-    ThreadFactory daemons = new DefaultThreadFactory(name, true);
-    ThreadFactory factory =
-        task -> {
-          Thread thread = daemons.newThread(task);
-          this.threads.add(thread);
-          return thread;
-        };
+    // Half of the processors, so that a flood of handshakes leaves the rest to open connections.
+    int handshakeThreads = Math.min(threads, Runtime.getRuntime().availableProcessors() / 2);
+    handshakes = new HandshakeQueue(Math.max(1, handshakeThreads), newFactory(name + "-tls"));
+    ThreadFactory factory = newFactory(name);
     for (int i = 0; i < threads; i++) {
       loops.add(new SingleThreadIoEventLoop(null, factory, NioIoHandler.newFactory()));
     }
+  }
+
+  private ThreadFactory newFactory(String name) {
+    // Netty's own factory is needed here: its threads support fast thread-locals and buffer caches.
+    ThreadFactory daemons = new DefaultThreadFactory(name, true);
+    return task -> {
+      Thread thread = daemons.newThread(task);
+      threads.add(thread);
+      return thread;
+    };
+  }
+
+  /** Returns the first handler of a TLS connection. Its handshake does not occupy an event loop. */
+  public ChannelHandler newTlsHandler(SSLContext context, Client client) {
+    SSLEngine engine = context.createSSLEngine();
+    engine.setUseClientMode(false);
+    return new TlsHandler(engine, handshakes, client);
   }
 
   public List<EventLoop> all() {
@@ -78,7 +96,7 @@ public final class EventLoops {
       Channel listener = new NioServerSocketChannel();
       listener.config().setOption(ChannelOption.SO_REUSEADDR, true);
       listener.config().setOption(ChannelOption.SO_BACKLOG, ConnectionLimiter.BACKLOG);
-      listener.pipeline().addLast(new Acceptor(limiter, admission));
+      listener.pipeline().addLast(new Acceptor(limiter, handshakes, admission));
       ChannelFuture bound = loops.get(0).register(listener).awaitUninterruptibly();
       if (bound.isSuccess()) {
         bound = listener.bind(address).awaitUninterruptibly();
@@ -96,6 +114,7 @@ public final class EventLoops {
 
   /** Closes all channels, stops the loops, and waits up to two seconds for each thread to exit. */
   public void stop() {
+    handshakes.stop();
     for (EventLoop loop : loops) {
       loop.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -90,6 +90,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return deferred.size();
   }
 
+  Client client() {
+    return client;
+  }
+
   boolean inEventLoop() {
     return ctx.executor().inEventLoop();
   }

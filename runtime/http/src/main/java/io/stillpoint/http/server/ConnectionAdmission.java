@@ -4,14 +4,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.handler.ssl.SslHandler;
 import io.stillpoint.http.protocol.DirectResponse;
 import io.stillpoint.http.protocol.MediaType;
 import io.stillpoint.listener.Admission;
+import io.stillpoint.listener.EventLoops;
 import io.stillpoint.listener.RequestDecoder;
 import io.stillpoint.server.tls.ReloadingTls;
 import java.util.List;
-import javax.net.ssl.SSLEngine;
 
 /** Assigns accepted connections to event loops round-robin, and sets up their pipelines. */
 // Netty reports a failed write, close or registration by closing the channel.
@@ -20,10 +19,12 @@ final class ConnectionAdmission implements Admission {
   private static final int MAX_HEADER_BYTES = 16 * 1024;
 
   private final HttpServer server;
+  private final EventLoops threads;
   private final List<EventLoopContext> loops;
   private int next;
 
-  ConnectionAdmission(HttpServer server, List<EventLoopContext> loops) {
+  ConnectionAdmission(HttpServer server, EventLoops threads, List<EventLoopContext> loops) {
+    this.threads = threads;
     this.server = server;
     this.loops = loops;
   }
@@ -66,9 +67,7 @@ final class ConnectionAdmission implements Admission {
     protected void initChannel(SocketChannel channel) {
       ReloadingTls tls = server.tls();
       if (tls != null) {
-        SSLEngine engine = tls.context().createSSLEngine();
-        engine.setUseClientMode(false);
-        channel.pipeline().addLast(new SslHandler(engine));
+        channel.pipeline().addLast(threads.newTlsHandler(tls.context(), connection.client()));
       }
       channel.pipeline().addLast(new RequestDecoder(MAX_HEADER_BYTES), connection);
       if (server.isStopping()) {

@@ -86,7 +86,7 @@ public final class HttpServer implements AutoCloseable {
     contexts = loops.all().stream().map(loop -> new EventLoopContext(this, loop)).toList();
     InetSocketAddress address = new InetSocketAddress(settings.host(), settings.port());
     try {
-      listener = loops.listen(address, limiter, new ConnectionAdmission(this, contexts));
+      listener = loops.listen(address, limiter, new ConnectionAdmission(this, loops, contexts));
     } catch (IOException e) {
       loops.stop();
       throw new BindException(describeBindFailure(settings, e), e);
