@@ -85,6 +85,9 @@ final class ConnectionLeases implements AutoCloseable {
         if (call.isKilled()) {
           // Killing is asynchronous, so the pool might still consider the connection healthy.
           pool.evictConnection(connection);
+        } else if (connection.isClosed() || connection.unwrap(PgConnection.class).isClosed()) {
+          // The database or the network ended it, so the others are probably dead too.
+          pool.getHikariPoolMXBean().softEvictConnections();
         }
         connection.close();
       } catch (SQLException e) {

@@ -186,7 +186,6 @@ public final class Database implements AutoCloseable {
     try {
       return complete(connection.session(), work);
     } catch (SQLException e) {
-      evictIfLost(e);
       return notApplied(e);
     }
   }
@@ -325,8 +324,7 @@ public final class Database implements AutoCloseable {
 
   /**
    * Returns whether to retry an attempt that had no effect. Conflicts are retried until the
-   * deadline, and lost connections a limited number of times. A lost connection also refreshes the
-   * pool.
+   * deadline, and lost connections a limited number of times.
    *
    * @param attempts the number of attempts so far
    */
@@ -334,19 +332,11 @@ public final class Database implements AutoCloseable {
     if (!(failure instanceof SQLException e)) {
       return false;
     }
-    evictIfLost(e);
     // While REINDEX CONCURRENTLY swaps two indexes, an upsert can violate the one that it does not
     // check.
     boolean momentary = SqlErrors.isConnectionLost(e) || SqlErrors.isUniqueViolation(e);
     boolean retryable = SqlErrors.isConflict(e) || (momentary && attempts < MAX_ATTEMPTS);
     return retryable && !leases.isAborted();
-  }
-
-  /** Replaces all pooled connections if one was lost, because the others are probably dead too. */
-  private void evictIfLost(SQLException e) {
-    if (SqlErrors.isConnectionLost(e)) {
-      pool.getHikariPoolMXBean().softEvictConnections();
-    }
   }
 
   private <T> WriteOutcome<T> stalled() {
@@ -356,7 +346,6 @@ public final class Database implements AutoCloseable {
 
   private <T> WriteOutcome<T> unknown(SQLException e) {
     refusals.record(e);
-    evictIfLost(e);
     return new WriteOutcome.Unknown<>(errorMessage(e));
   }
 

@@ -72,13 +72,9 @@ public final class PostgresSnapshots implements SnapshotEngine {
     // A failed attempt releases everything, so it can be retried on another connection.
     Retry retry =
         Retry.when(
-            (failure, attempts) -> {
-              // Ask both databases, because either pool may have to replace its connections.
-              boolean data = databases.data().allowsRetry(failure, attempts);
-              boolean catalog =
-                  databases.isShared() || databases.catalog().allowsRetry(failure, attempts);
-              return data && catalog;
-            });
+            (failure, attempts) ->
+                databases.data().allowsRetry(failure, attempts)
+                    && databases.catalog().allowsRetry(failure, attempts));
     try {
       return retry.call(deadline, () -> open(databases, accountId, tableName, deadline));
     } catch (SQLException e) {

@@ -129,6 +129,39 @@ class DatabaseTest {
   }
 
   @Test
+  @Tag("NET-3")
+  void keepsOtherConnectionsAfterMissedDeadline() throws SQLException {
+    String ignoresCancel =
+        "DO $$ BEGIN PERFORM pg_sleep(30); EXCEPTION WHEN query_canceled THEN PERFORM pg_sleep(30); END $$";
+    assertTrue(otherConnectionSurvives(ignoresCancel, Duration.ofSeconds(1)));
+  }
+
+  @Test
+  @Tag("NET-3")
+  void replacesOtherConnectionsAfterLosingOne() throws SQLException {
+    assertFalse(
+        otherConnectionSurvives(
+            "SELECT pg_terminate_backend(pg_backend_pid())", Duration.ofSeconds(30)));
+  }
+
+  private boolean otherConnectionSurvives(String failingSql, Duration timeout) throws SQLException {
+    String pid = "SELECT pg_backend_pid()";
+    int before;
+    try (PinnedConnection other = database.pin(defaultDeadline())) {
+      other.clearDeadline();
+      before = queryInt(other.session(), pid);
+      assertThrows(
+          TransientException.class,
+          () ->
+              database.writeVoid(session -> session.execute(failingSql), Deadline.after(timeout)));
+    }
+    try (PinnedConnection first = database.pin(defaultDeadline());
+        PinnedConnection second = database.pin(defaultDeadline())) {
+      return queryInt(first.session(), pid) == before || queryInt(second.session(), pid) == before;
+    }
+  }
+
+  @Test
   void cancelsStatementAtDeadline() {
     WriteOutcome<Integer> slept =
         database.submit(
