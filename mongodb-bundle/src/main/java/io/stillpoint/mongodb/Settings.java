@@ -35,7 +35,8 @@ public record Settings(
     int concurrency)
     implements InstanceSettings {
   /** The keys of {@code etc/io.stillpoint.mongodb-NAME.cfg}. */
-  public static final SettingsSchema SCHEMA = new SettingsSchema().include(InstanceKeys.SCHEMA);
+  public static final SettingsSchema SCHEMA =
+      new SettingsSchema().include(InstanceKeys.BATCHING_SCHEMA);
 
   private static final Setting<String> URI =
       SCHEMA
@@ -115,7 +116,7 @@ public record Settings(
         SlotsSetting.read(values, SLOTS, "the uri's maxPoolSize", address.poolSize()),
         values.get(MAX_BATCH_MEGABYTES),
         values.get(InstanceKeys.CONTROL_PLANE_DELAY),
-        values.get(InstanceKeys.CONCURRENCY));
+        values.get(InstanceKeys.BATCHING_CONCURRENCY));
   }
 
   @Override

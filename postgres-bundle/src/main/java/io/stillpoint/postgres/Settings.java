@@ -67,7 +67,8 @@ public record Settings(
       matching("[^'\"\\\\\\p{Cntrl}]{1,63}", "the name of a role, without quotation marks");
 
   /** The keys of {@code etc/io.stillpoint.postgres-NAME.cfg}. */
-  public static final SettingsSchema SCHEMA = new SettingsSchema().include(InstanceKeys.SCHEMA);
+  public static final SettingsSchema SCHEMA =
+      new SettingsSchema().include(InstanceKeys.BATCHING_SCHEMA);
 
   private static final Setting<List<String>> HOST =
       SCHEMA
@@ -236,7 +237,7 @@ public record Settings(
         values.get(CATALOG_CONNECTIONS),
         SlotsSetting.read(values, SLOTS, CONNECTIONS),
         values.get(InstanceKeys.CONTROL_PLANE_DELAY),
-        values.get(InstanceKeys.CONCURRENCY),
+        values.get(InstanceKeys.BATCHING_CONCURRENCY),
         epochMark);
   }
 
@@ -317,7 +318,7 @@ public record Settings(
         CATALOG_CONNECTIONS.defaultValue(),
         SlotsSetting.maximum(CONNECTIONS.defaultValue()),
         InstanceKeys.CONTROL_PLANE_DELAY.defaultValue(),
-        InstanceKeys.CONCURRENCY.defaultValue(),
+        InstanceKeys.BATCHING_CONCURRENCY.defaultValue(),
         epochMark == null ? null : new EpochMark(epochMark));
   }
 

@@ -42,7 +42,7 @@ class SettingsParserTest {
     assertEquals("stillpoint", settings.address().schema());
     assertEquals(10, settings.connections());
     assertEquals(Duration.ofMillis(250), settings.controlPlaneDelay());
-    assertEquals(64, settings.concurrency());
+    assertEquals(256, settings.concurrency());
     assertNull(settings.catalog());
   }
 

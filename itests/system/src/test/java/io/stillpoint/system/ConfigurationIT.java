@@ -252,7 +252,7 @@ class ConfigurationIT {
 
     files.undo();
     for (String instance : List.of("pg", "other", "file")) {
-      files.awaitConcurrency(instance, 64);
+      files.awaitConcurrency(instance, instance.equals("file") ? 64 : 256);
     }
   }
 }

@@ -31,7 +31,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 
-/** More clients than the instance's connections and concurrency ask for what is locked. */
+/** More clients than the instance's connections and initial permits ask for what is locked. */
 @Tag("HA-3")
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -17,11 +17,7 @@ public final class InstanceKeys {
   public static final Setting<String> INSTANCE =
       SCHEMA.declare("instance", NAME).describedAs("The instance's name, unique in the server.");
 
-  public static final Setting<Integer> CONCURRENCY =
-      SCHEMA
-          .declare("concurrency", integer(1, 1024))
-          .defaultsTo(64)
-          .describedAs("The most concurrent calls. Further requests are queued.");
+  public static final Setting<Integer> CONCURRENCY = declareConcurrency(SCHEMA, 64);
 
   public static final Setting<Duration> CONTROL_PLANE_DELAY =
       SCHEMA
@@ -29,5 +25,24 @@ public final class InstanceKeys {
           .defaultsTo(250)
           .describedAs("The minimum time to create, update or delete a table.");
 
+  /** Replaces {@link #SCHEMA} for a backend whose concurrent calls share network round trips. */
+  public static final SettingsSchema BATCHING_SCHEMA = new SettingsSchema();
+
+  /** Replaces {@link #CONCURRENCY} in {@link #BATCHING_SCHEMA}. */
+  public static final Setting<Integer> BATCHING_CONCURRENCY;
+
+  static {
+    BATCHING_SCHEMA.add(INSTANCE);
+    BATCHING_CONCURRENCY = declareConcurrency(BATCHING_SCHEMA, 256);
+    BATCHING_SCHEMA.add(CONTROL_PLANE_DELAY);
+  }
+
   private InstanceKeys() {}
+
+  private static Setting<Integer> declareConcurrency(SettingsSchema schema, int byDefault) {
+    return schema
+        .declare("concurrency", integer(1, 1024))
+        .defaultsTo(byDefault)
+        .describedAs("The most concurrent calls. Further requests are queued.");
+  }
 }

@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  * @param contract the storage contract version that the backend was built for
  * @param updateMode {@code overlapping} if a new version of the bundle may open the database while
  *     the old one still runs, otherwise {@code exclusive}
- * @param concurrency the maximum number of concurrent calls; further requests are queued
+ * @param concurrency the present limit on concurrent calls; further requests are queued
  * @param callsInFlight the number of calls in progress
  * @param callsWaiting the number of requests that wait for a permit
  * @param maxBatchEntries the maximum number of entries in a batch

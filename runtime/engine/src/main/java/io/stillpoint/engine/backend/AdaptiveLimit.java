@@ -7,9 +7,11 @@ import org.jspecify.annotations.Nullable;
  * Finds how many requests of one kind can run at once before they merely queue for processors,
  * disks or connections. There they would delay other tables; in the bulkhead they do not.
  *
- * <p>The limit applies only to sustained load. Every few seconds it drops to two for one round of
- * measurement, which gives the baseline latencies. After each round it shrinks or grows according
- * to how much slower than their baselines the requests and their neighbors were.
+ * <p>The limit applies only to sustained load. Every few seconds a <em>probe</em> lowers it to
+ * measure the baseline latencies. Quick requests drop to two for one short round. That would idle a
+ * distant database for long, so slower requests step down only while their latency falls too. After
+ * each other round the limit shrinks or grows according to how much slower than their baselines the
+ * requests and their neighbors were.
  *
  * <p>Times are in nanoseconds. Guarded by the {@link Bulkhead}.
  */
@@ -26,6 +28,16 @@ final class AdaptiveLimit {
   private static final double MAX_SLOWDOWN = 3;
 
   private static final double MAX_NEIGHBOR_SLOWDOWN = 1.2;
+
+  /** What each step of a probe keeps of the requests, and so at least of the throughput. */
+  private static final double PROBE_STEP = 2.0 / 3;
+
+  /** A step that cuts the latency to this fraction has mostly shortened a queue. */
+  private static final double QUEUE_EVIDENCE = 0.85;
+
+  /** The same for all steps together. It takes at least two. */
+  private static final double LONG_QUEUE_EVIDENCE = 0.55;
+
   private static final int MIN_SAMPLES = 4;
   private static final int ENOUGH_SAMPLES = 16;
   private static final long SHORT_ROUND = Duration.ofMillis(20).toNanos();
@@ -54,10 +66,16 @@ final class AdaptiveLimit {
   private boolean applies;
   private boolean probing;
   private double limit = MIN;
+  private int probeLimit = MIN;
+  private int peakRunning;
+  private double loadBeforeProbe;
+  private double latencyBeforeProbe;
   private int probes;
   private double baseline;
   private double neighborBaseline;
   private double latency;
+  private long latest;
+  private long fastest = Long.MAX_VALUE;
   private long nextProbe;
   private long lastFinish;
   private long changed;
@@ -72,7 +90,7 @@ final class AdaptiveLimit {
   }
 
   boolean isReached() {
-    return applies && running >= (probing ? MIN : (int) limit);
+    return applies && running >= (probing ? probeLimit : (int) limit);
   }
 
   /** Lifts the limit for a while if its requests are stuck, for example on a locked key. */
@@ -91,17 +109,25 @@ final class AdaptiveLimit {
    */
   void record(long start, long now, Timings all, int neighbors) {
     lastFinish = now;
+    latest = now - start;
+    fastest = Math.min(fastest, latest);
     if (allBeforeRound == null) {
       if (!applies || start - changed >= 0) {
         allBeforeRound = all;
         own = Timings.NONE;
         roundStart = now;
+        peakRunning = running;
       }
       return;
     }
     own = own.plus(now - start);
+    peakRunning = Math.max(peakRunning, running);
     Timings others = all.minus(allBeforeRound).minus(own);
-    long length = isConclusive(others) ? SHORT_ROUND : LONG_ROUND;
+    // Grouped requests finish in bursts, so a round should span a request.
+    long length =
+        isConclusive(others)
+            ? Math.min(LONG_ROUND, Math.max(SHORT_ROUND, own.nanos / own.count))
+            : LONG_ROUND;
     if (own.count >= MIN_SAMPLES && now - roundStart >= length) {
       endRound(others, neighbors, now);
       allBeforeRound = null;
@@ -117,30 +143,65 @@ final class AdaptiveLimit {
   }
 
   private void endRound(Timings others, int neighbors, long now) {
+    boolean latencyFell = own.typical() < QUEUE_EVIDENCE * latency;
     latency = own.typical();
     double load = (double) own.nanos / (now - roundStart);
     boolean probeIsDue = now - nextProbe >= 0;
     if (load < 1 || !applies) {
       applies = load > MIN && others.count > 0 && probeIsDue;
-      probing = applies;
-      return;
-    }
-    if (probing || (int) limit == MIN) {
-      baseline = blend(baseline, latency);
-      neighborBaseline = blend(neighborBaseline, others.typical());
-    }
-    if (probing) {
       probing = false;
-      nextProbe = now + Math.max(PROBE_INTERVAL, 10 * (now - roundStart));
-      // With long requests, a first trial would delay the neighbors' relief by seconds.
-      if (probes++ % PROBES_PER_TRIAL == 0 && (probes > 1 || now - roundStart < LONG_ROUND)) {
-        limit = Math.max(limit, TRIAL);
-      }
+    } else if (!probing) {
+      adjust(others, neighbors, load, now);
+    } else if (probeLimit > MIN && (latencyFell || isUrgent())) {
+      stepDown(probeLimit);
     } else {
-      double step = Math.max(1 / 1.5, Math.min(excess(others, neighbors, now), 4));
-      limit = Math.max(MIN, Math.min(limit / step, Math.max(TRIAL, 2 * load)));
-      probing = probeIsDue;
+      endProbe(others, now);
     }
+    if (applies && !probing && now - nextProbe >= 0) {
+      probing = true;
+      loadBeforeProbe = Math.min(load, peakRunning);
+      latencyBeforeProbe = latency;
+      stepDown(peakRunning);
+    }
+  }
+
+  /** Sets the limit of a probe's next round. */
+  private void stepDown(int from) {
+    boolean known = baseline > 0;
+    boolean quick = latency < SHORT_ROUND || (known && baseline < SHORT_ROUND);
+    double kept = known ? Math.min(PROBE_STEP, baseline / latency) : PROBE_STEP;
+    probeLimit = quick || isUrgent() ? MIN : Math.max(MIN, (int) (kept * from));
+  }
+
+  /** Returns whether neighbors wait in a long queue, whose end small steps would find too late. */
+  private boolean isUrgent() {
+    return baseline == 0
+        && (latest > MAX_SLOWDOWN * fastest || latency < LONG_QUEUE_EVIDENCE * latencyBeforeProbe);
+  }
+
+  private void endProbe(Timings others, long now) {
+    updateBaselines(others);
+    probing = false;
+    nextProbe = now + Math.max(PROBE_INTERVAL, 10 * (now - roundStart));
+    // Resume with those that did not queue. Growing back from two would take seconds.
+    limit = Math.max(limit, loadBeforeProbe * Math.min(1, baseline / latencyBeforeProbe));
+    // With long requests, a first trial would delay the neighbors' relief by seconds.
+    if (probes++ % PROBES_PER_TRIAL == 0 && (probes > 1 || now - roundStart < LONG_ROUND)) {
+      limit = Math.max(limit, TRIAL);
+    }
+  }
+
+  private void adjust(Timings others, int neighbors, double load, long now) {
+    if ((int) limit == MIN) {
+      updateBaselines(others);
+    }
+    double step = Math.max(1 / 1.5, Math.min(excess(others, neighbors, now), 4));
+    limit = Math.max(MIN, Math.min(limit / step, Math.max(TRIAL, 2 * load)));
+  }
+
+  private void updateBaselines(Timings others) {
+    baseline = blend(baseline, latency);
+    neighborBaseline = blend(neighborBaseline, others.typical());
   }
 
   /** Returns the factor by which the limit is too high. */

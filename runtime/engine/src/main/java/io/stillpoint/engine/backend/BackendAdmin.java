@@ -93,7 +93,7 @@ public final class BackendAdmin implements Backends {
         properties.bundleId(),
         properties.contract(),
         properties.updateMode().name().toLowerCase(Locale.ROOT),
-        properties.concurrency(),
+        directory.bulkhead(instance).limit(),
         directory.bulkhead(instance).inFlight(),
         directory.bulkhead(instance).waiting(),
         limits == null ? OptionalLong.empty() : OptionalLong.of(limits.maxBatchEntries()),

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * an account among tables. The cost of a request is the time for which it holds its permit. Further
  * requests wait in a bounded queue, without a thread, as long as their table makes progress.
  *
- * <p>A table that is alone gets every permit. Beside others, an {@link AdaptiveLimit} keeps each of
- * its operations from filling the database's own queues, which are not fair.
+ * <p>The number of permits follows the {@link InstanceLoad}. A table that is alone gets every
+ * permit. Beside others, an {@link AdaptiveLimit} keeps each of its operations from filling the
+ * database's own queues, which are not fair.
  *
  * <p>The bulkhead belongs to the instance name and survives service replacement. Thread safe and
  * non-blocking.
@@ -69,29 +70,28 @@ public final class Bulkhead {
   private final String instance;
   private final LongSupplier nanoTime;
   private final Share all;
+  private final InstanceLoad load;
 
   /** The waiting requests of each table's operations, oldest first. No queue is empty. */
   private final Map<Share, Deque<Permit>> queues = new LinkedHashMap<>();
 
   private final ExpiryTimer timer;
   private Timings timings = Timings.NONE;
-  private int limit;
+  private int concurrency;
   private int jobs;
   private long lastAging;
-  private long nanosSinceAging;
 
-  /** The average number of running requests before the last aging. */
-  private double load;
-
-  Bulkhead(String instance, int limit) {
-    this(instance, limit, System::nanoTime, true);
+  Bulkhead(String instance, int concurrency) {
+    this(instance, concurrency, Runtime.getRuntime().maxMemory(), System::nanoTime, true);
   }
 
   /** Without {@code selfTimed}, the caller must call {@link #checkQueues} as time passes. */
-  Bulkhead(String instance, int limit, LongSupplier nanoTime, boolean selfTimed) {
+  Bulkhead(
+      String instance, int concurrency, long heapBytes, LongSupplier nanoTime, boolean selfTimed) {
     timer = new ExpiryTimer(() -> selfTimed && checkQueues());
     this.instance = instance;
-    this.limit = limit;
+    this.concurrency = concurrency;
+    load = new InstanceLoad(heapBytes);
     this.nanoTime = nanoTime;
     lastAging = nanoTime.getAsLong();
     all = new Share(null, lastAging);
@@ -134,11 +134,14 @@ public final class Bulkhead {
 
     /** A table or operation gets its share even beyond the limit, as the others may be stuck. */
     private boolean isOwedShare() {
+      int limit = limit();
       int share = limit / all.activeChildren() / account.activeChildren();
       // Several stuck tables use up twice the limit, so a reserve remains for those who have
       // little.
       boolean hasLittle = table.running == 0 || account.running < limit / all.activeChildren();
-      return inFlight() < (hasLittle ? 3 : 2) * limit
+      // Requests may have become stuck while the limit was at its highest.
+      long highestLimit = Math.min(concurrency, load.maxPermits());
+      return inFlight() < (hasLittle ? 3 : 2) * highestLimit
           && ((neighbors() > 0 && table.running < Math.max(1, share))
               || (table.activeChildren() > 1
                   && operation.running < share / table.activeChildren()));
@@ -156,7 +159,7 @@ public final class Bulkhead {
       List<Runnable> completions;
       synchronized (Bulkhead.this) {
         long now = nanoTime.getAsLong();
-        nanosSinceAging += now - since;
+        load.record(now - since);
         if (neighbors() > 0) {
           timings = timings.plus(now - since);
           adaptiveLimit().record(since, now, timings, neighbors());
@@ -207,7 +210,7 @@ public final class Bulkhead {
    * @return whether the caller holds a permit, and must call {@link #exit}
    */
   public synchronized boolean tryEnter() {
-    boolean free = !isFull() && jobs < limit / 2;
+    boolean free = !isFull() && jobs < limit() / 2;
     if (free || (jobs == 0 && !isStalled(all, nanoTime.getAsLong()))) {
       jobs++;
       return true;
@@ -229,20 +232,19 @@ public final class Bulkhead {
    */
   public synchronized Duration restAfter(Duration work) {
     age(nanoTime.getAsLong());
-    long nanos = (long) (work.toNanos() * Math.min(3, load / 2));
+    long nanos = (long) (work.toNanos() * Math.min(3, load.running() / 2));
     return Duration.ofNanos(Math.min(nanos, MAX_REST.toNanos()));
   }
 
   /** Returns whether requests have lately used the instance for under a twentieth of the time. */
   public synchronized boolean isNearlyIdle() {
     age(nanoTime.getAsLong());
-    return load < 0.05;
+    return load.running() < 0.05;
   }
 
   private void age(long now) {
     if (now - lastAging >= AGING_NANOS) {
-      load = (double) nanosSinceAging / (now - lastAging);
-      nanosSinceAging = 0;
+      load.endPeriod(now - lastAging);
       lastAging = now;
       all.age(now - AGING_NANOS);
     }
@@ -343,7 +345,7 @@ public final class Bulkhead {
   }
 
   private boolean isFull() {
-    return inFlight() >= limit;
+    return inFlight() >= limit();
   }
 
   private ServiceException overload(String reason) {
@@ -361,13 +363,18 @@ public final class Bulkhead {
     return queues.values().stream().mapToInt(Deque::size).sum();
   }
 
+  /** Returns the present number of permits, which is at most the instance's concurrency. */
   public synchronized int limit() {
-    return limit;
+    return Math.min(concurrency, load.permits());
   }
 
-  void limit(int newLimit) {
+  synchronized int concurrency() {
+    return concurrency;
+  }
+
+  void concurrency(int newConcurrency) {
     synchronized (this) {
-      limit = newLimit;
+      concurrency = newConcurrency;
     }
     checkQueues();
   }

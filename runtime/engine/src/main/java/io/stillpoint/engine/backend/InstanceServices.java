@@ -20,7 +20,7 @@ final class InstanceServices {
 
   /** Installs an empty bulkhead, abandoning the old one to calls that will never return. */
   void replaceBulkhead(String instance) {
-    bulkhead = new Bulkhead(instance, bulkhead.limit());
+    bulkhead = new Bulkhead(instance, bulkhead.concurrency());
   }
 
   ServiceCandidates<StorageEngine> storage() {
@@ -35,7 +35,7 @@ final class InstanceServices {
   void updateBulkheadLimit() {
     Registration<StorageEngine> current = storage.current();
     if (current != null) {
-      bulkhead.limit(current.properties().concurrency());
+      bulkhead.concurrency(current.properties().concurrency());
     }
   }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class BulkheadTest {
   private final AtomicLong seconds = new AtomicLong();
   private final Bulkhead bulkhead =
-      new Bulkhead("local", 1, () -> TimeUnit.SECONDS.toNanos(seconds.get()), true);
+      new Bulkhead("local", 1, 1 << 30, () -> TimeUnit.SECONDS.toNanos(seconds.get()), true);
 
   private List<CompletableFuture<Permit>> enter(int requests) {
     return enter("account", "table", requests);
@@ -78,7 +78,7 @@ class BulkheadTest {
 
   @Test
   void stuckTableLeavesOthersTheirShare() {
-    bulkhead.limit(8);
+    bulkhead.concurrency(8);
     var stuck = enter(20);
     assertEquals(8, admitted(stuck), "a table that is alone gets everything");
     seconds.set(3);
@@ -96,7 +96,7 @@ class BulkheadTest {
 
   @Test
   void stuckWritesLeaveRoomForReadsOfTheirTable() {
-    bulkhead.limit(8);
+    bulkhead.concurrency(8);
     enter(20);
     assertTrue(bulkhead.enter(new User("account", "table", "GetItem"), 0).isDone());
   }
@@ -126,7 +126,7 @@ class BulkheadTest {
   @Test
   void jobsRestOnlyWhileRequestsAreBusy() {
     Duration work = Duration.ofMillis(100);
-    bulkhead.limit(64);
+    bulkhead.concurrency(64);
     assertEquals(Duration.ZERO, bulkhead.restAfter(work));
     var entries = enter(32);
     seconds.set(1);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.engine.backend.Bulkhead.User;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -36,12 +37,19 @@ class SharingTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 2.5, 0, 1", "2, 5, 1, 1", "1, 0.1, 1, 1", "1, 0.2, 0.5, 1", "2, 5, 1, 8"})
+  @CsvSource({
+    "1, 2.5, 0, 1",
+    "2, 5, 1, 1",
+    "1, 0.1, 1, 1",
+    "1, 0.2, 0.5, 1",
+    "2, 5, 1, 8",
+    "1, 1, 30, 1"
+  })
   void smallAccountGetsItsShare(int processors, double work, double network, int tables) {
     Model idle = new Model(processors, network);
     Clients alone = idle.add("small", 1, "PutItem", 4, work, 0.1);
     idle.run();
-    Model model = new Model(processors, network);
+    Model model = new Model(processors, network, 256, 1024);
     Clients small = model.add("small", 1, "PutItem", 4, work, 0.1);
     Clients large = model.add("large", tables, "PutItem", 128, work, 0.1);
     model.run();
@@ -59,6 +67,40 @@ class SharingTest {
     model.add("b", 1, "GetItem", 1, 0.1, pause);
     model.run();
     assertTrue(busy.rate() > 0.85 * 48 / 10.1, "rate " + busy.rate());
+  }
+
+  @ParameterizedTest
+  @Tag("NET-3")
+  @CsvSource({"15, 0", "50, 100", "150, 0", "150, 500", "250, 0"})
+  void probeNeverHalvesThroughputOfDistantDatabase(double network, double pause) {
+    Model model = new Model(64, network, 256, 1024);
+    Clients puts = model.add("a", 1, "PutItem", 256, 0.1, 0);
+    model.after(3000, () -> model.add("a", 1, "GetItem", 1, 0.1, pause));
+    model.run();
+    int worst = Arrays.stream(puts.finishedBySecond).skip(2).min().orElseThrow();
+    assertTrue(worst > 0.6 * 256 * 1000 / network, Arrays.toString(puts.finishedBySecond));
+  }
+
+  @ParameterizedTest
+  @Tag("NET-3")
+  @CsvSource({"0.1, 1024, 256", "0.1, 256, 128", "0.1, 64, 64", "10, 1024, 150", "40, 1024, 64"})
+  void permitsGrowAsFarAsLatencyAndHeapAllow(double work, int heapMegabytes, int permits) {
+    Model model = new Model(1, 150, 256, heapMegabytes);
+    model.add("a", 1, "PutItem", 300, work, 0);
+    model.run();
+    assertEquals(permits, model.bulkhead.inFlight(), 0.1 * permits);
+  }
+
+  @ParameterizedTest
+  @Tag("NET-3")
+  @ValueSource(ints = {32, 256})
+  void scansMakeRoomForLateNeighbor(int clients) {
+    Model model = new Model(2, 0, 256, 1024);
+    model.add("a", 1, "Scan", clients, 5, 0);
+    List<Clients> gets = new ArrayList<>();
+    model.after(2000, () -> gets.add(model.add("a", 1, "GetItem", 1, 0.1, 5)));
+    model.run();
+    assertTrue(gets.get(0).median() < 10, "median " + gets.get(0).median());
   }
 
   @Test
@@ -95,8 +137,23 @@ class SharingTest {
     assertTrue(puts.rate() > 1.7, "rate " + puts.rate());
   }
 
+  @Test
+  @Tag("NET-3")
+  void tableThatGetsStuckWithAllPermitsLeavesRoom() {
+    Model model = new Model(64, 100, 256, 1024);
+    model.add("a", 1, "PutItem", 256, 0.1, 0);
+    Clients gets = model.add("a", 1, "GetItem", 1, 0.1, 8000);
+    for (int i = 0; i < 256; i++) {
+      model.after(6000, () -> model.bulkhead.enter(new User("a", "PutItem0", "PutItem"), 0));
+    }
+    model.run();
+    assertEquals(256, model.bulkhead.inFlight());
+    assertEquals(1, gets.finishedBySecond[8]);
+  }
+
   private static final class Clients {
     final List<Double> latencies = new ArrayList<>();
+    final int[] finishedBySecond = new int[(int) Model.DURATION / 1000];
 
     double rate() {
       return latencies.size() / Model.DURATION;
@@ -117,9 +174,15 @@ class SharingTest {
     private final Random jitter = new Random(1);
     private final double network;
     private double now;
-    final Bulkhead bulkhead = new Bulkhead("model", 64, () -> (long) (now * 1e6), false);
+    final Bulkhead bulkhead;
 
     Model(int processors, double network) {
+      this(processors, network, 64, 1024);
+    }
+
+    Model(int processors, double network, int concurrency, long heapMegabytes) {
+      bulkhead =
+          new Bulkhead("model", concurrency, heapMegabytes << 20, () -> (long) (now * 1e6), false);
       this.network = network;
       for (int i = 0; i < processors; i++) {
         processorsFreeAt.add(0.0);
@@ -157,6 +220,7 @@ class SharingTest {
                         done + network - now,
                         () -> {
                           clients.latencies.add(now - sent);
+                          clients.finishedBySecond[(int) now / 1000]++;
                           permit.release();
                           next.run();
                         });
