@@ -5,6 +5,7 @@ import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,9 +21,9 @@ record ArchiveFile(String folder, long time, int count, String previous, String 
   private static final Pattern NAME = Pattern.compile("(\\d{1,18})-(\\d{1,9})-(\\w*)-(\\w+)\\.gz");
   private static final int ID_BYTES = 16;
 
-  /** Stores at least one version. */
+  /** Passes the key and content of a file with at least one version to {@code put}. */
   static ArchiveFile write(
-      BackupStore store, String folder, String previous, List<ItemVersion> versions) {
+      BiConsumer<String, Bytes> put, String folder, String previous, List<ItemVersion> versions) {
     Bytes content = ItemVersion.compress(versions);
     long time = versions.get(0).time();
     ArchiveFile file =
@@ -32,7 +33,7 @@ record ArchiveFile(String folder, long time, int count, String previous, String 
             versions.size(),
             previous,
             checksum(time, versions.size(), previous, content));
-    store.put(file.key(), content);
+    put.accept(file.key(), content);
     return file;
   }
 

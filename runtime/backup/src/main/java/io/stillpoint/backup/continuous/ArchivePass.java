@@ -1,5 +1,6 @@
 package io.stillpoint.backup.continuous;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
@@ -19,17 +20,19 @@ import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.support.concurrent.BatchSizer;
+import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds at most one base file and one log file to an archive. The files count only once the caller
+ * Adds at most one base file and some log files to an archive. The files count only once the caller
  * has committed the resulting state. No backend is leased while the store is called. Single-use.
  */
 final class ArchivePass {
@@ -38,7 +41,14 @@ final class ArchivePass {
   /** The time allowed for copying items, and for each wait for the sequencer. */
   private static final Duration SLICE = Duration.ofSeconds(1);
 
+  /** The time allowed for log files. Another server takes over if the commits are far apart. */
+  private static final Duration LOG_SLICE = Duration.ofSeconds(2);
+
+  /** A pass may write this many log files for each one that its predecessor has filled. */
+  private static final int GROWTH = 4;
+
   private final ChangeLogs logs;
+  private final Uploader uploader;
   private final BackupStore store;
   private final BatchSizer pages;
   private final ArchiverState previous;
@@ -48,6 +58,8 @@ final class ArchivePass {
 
   private final List<ItemVersion> items = new ArrayList<>();
   private final List<ItemVersion> changes = new ArrayList<>();
+  private final List<CompletionStage<Void>> uploads = new ArrayList<>();
+  private int fullLogFiles;
   private TableDefinition table;
   private @Nullable EntryKey cursor;
 
@@ -70,14 +82,19 @@ final class ArchivePass {
   /** Whether the table is sealed, and the pass has read its last record. */
   private boolean ended;
 
+  /** The end of the log when the pass began to read it, and whether no record can ever follow. */
+  private record LogEnd(LogHead head, boolean isFinal) {}
+
   ArchivePass(
       ChangeLogs logs,
+      Uploader uploader,
       BackupStore store,
       BatchSizer pages,
       ArchiverState previous,
       long nextChunk) {
     this.pages = pages;
     this.logs = logs;
+    this.uploader = uploader;
     this.store = store;
     this.previous = previous;
     this.nextChunk = nextChunk;
@@ -87,10 +104,10 @@ final class ArchivePass {
   }
 
   /**
-   * Copies up to {@code maxItems} if a base is due, archives the log, and returns the state to
-   * commit.
+   * Copies up to {@code maxItems} if a base is due, archives up to {@code maxLogFiles} of the log,
+   * and returns the state to commit.
    */
-  ArchiverState run(String location, String server, int maxItems, Instant now) {
+  ArchiverState run(String location, String server, int maxItems, int maxLogFiles, Instant now) {
     Archive archive = previous.archive();
     List<Cycle> cycles = archive.retained(now);
     Cycle current = archive.newest();
@@ -103,13 +120,8 @@ final class ArchivePass {
     long started = TimeUnit.MILLISECONDS.toMicros(current.started());
     Instant ready =
         current.isCopying() ? withLog(log -> copy(log, maxItems, started)) : current.ready();
-    caughtUp = withLog(this::readChanges);
-    cycles.add(
-        new Cycle(
-            current.started(),
-            ready,
-            current.base().append(store, archive.dataFolder(), items),
-            current.log().append(store, archive.dataFolder(), changes)));
+    FileChain base = current.base().append(store::put, archive.dataFolder(), items);
+    cycles.add(new Cycle(current.started(), ready, base, appendLog(current.log(), maxLogFiles)));
     // A final archive gets no more passes, so it must already be able to restore its latest time.
     boolean hasUsableBase = !cycles.get(0).ready().isAfter(toMillis(latest));
     boolean isFinal = ended && hasUsableBase;
@@ -138,6 +150,11 @@ final class ArchivePass {
 
   long nextChunk() {
     return nextChunk;
+  }
+
+  /** Returns how many log files the next pass may write. */
+  int nextMaxLogFiles() {
+    return Math.max(1, GROWTH * fullLogFiles);
   }
 
   int oldItems() {
@@ -209,12 +226,42 @@ final class ArchivePass {
         .plusMillis(1);
   }
 
-  /** Reads change records and returns whether it reached the end of the log. */
-  private boolean readChanges(ChangeLog log) {
+  /** Returns the extended chain once the store has all of its files. */
+  private FileChain appendLog(FileChain chain, int maxFiles) {
+    String folder = previous.archive().dataFolder();
+    LogEnd end = withLog(this::sequence);
+    Deadline until = Deadline.after(LOG_SLICE);
+    FileChain extended = chain;
+    while (true) {
+      caughtUp = withLog(log -> readChanges(log, end));
+      fullLogFiles += ItemVersion.hasRoom(changes) ? 0 : 1;
+      // However slow the calls are, a few files share the cost of the commit and the manifest.
+      boolean outOfTime = fullLogFiles >= GROWTH && until.hasPassed();
+      if (caughtUp || outOfTime || fullLogFiles >= maxFiles) {
+        break;
+      }
+      extended = extended.append(this::startUpload, folder, changes);
+      changes.clear();
+    }
+    extended = extended.append(store::put, folder, changes);
+    uploads.forEach(Stages::await);
+    return extended;
+  }
+
+  private void startUpload(String key, Bytes content) {
+    uploads.add(uploader.put(store, key, content));
+  }
+
+  private LogEnd sequence(ChangeLog log) {
     boolean sequenced = logs.sequencer().catchUp(log, Deadline.after(SLICE));
     // A heartbeat may have taken the archive beyond the log's time.
     logs.sequencer().advanceTime(log, previous.archive().latest());
-    LogHead head = log.head();
+    return new LogEnd(log.head(), sequenced && table.status() == TableStatus.DELETING);
+  }
+
+  /** Reads the change records of one file, and returns whether it reached the end. */
+  private boolean readChanges(ChangeLog log, LogEnd end) {
+    LogHead head = end.head();
     while (nextChunk < head.next() && ItemVersion.hasRoom(changes)) {
       for (Chunk chunk : log.chunks(nextChunk, head.next())) {
         chunk.records().forEach(this::add);
@@ -224,7 +271,7 @@ final class ArchivePass {
     if (nextChunk < head.next()) {
       return false;
     }
-    ended = sequenced && table.status() == TableStatus.DELETING;
+    ended = end.isFinal();
     // A restore takes the records before its time, and no further record can follow.
     latest = head.time() + (ended ? TimeUnit.MILLISECONDS.toMicros(1) : 0);
     return true;

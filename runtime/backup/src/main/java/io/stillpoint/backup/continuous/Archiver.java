@@ -75,6 +75,9 @@ final class Archiver implements TablePoller.Task {
 
   private final Throttle baseCopyRate;
 
+  /** The most log files of the next pass, which grows with the backlog. */
+  private int maxLogFiles = 1;
+
   /** An archive and the copy of the table that feeds it. A recovery changes the revision. */
   private record Continuation(String archiveId, String instance, long revision) {
     Continuation(Archive archive, TableHandle copy) {
@@ -396,8 +399,13 @@ final class Archiver implements TablePoller.Task {
     int maxItems = baseCopyRate.limitTo(rate).delay().isZero() ? itemsPerPass : 0;
     ArchiverState extended = state.with(context.heartbeats().extend(state.archive(), store));
     ArchivePass pass =
-        new ArchivePass(context.logs(), store, pages, extended, checkpoint.nextChunk());
-    ArchiverState next = pass.run(location, context.server(), maxItems, context.clock().instant());
+        new ArchivePass(
+            context.logs(), context.uploader(), store, pages, extended, checkpoint.nextChunk());
+    int maxFiles = maxLogFiles;
+    // After a failure, a small pass is the most likely to succeed.
+    maxLogFiles = 1;
+    ArchiverState next =
+        pass.run(location, context.server(), maxItems, maxFiles, context.clock().instant());
     if (!commit(checkpoint, pass.nextChunk(), next)) {
       return INTERVAL;
     }
@@ -406,6 +414,7 @@ final class Archiver implements TablePoller.Task {
     next.archive().publish(store);
     published = next.archive();
     lastPassNanos = context.clock().nanoTime();
+    maxLogFiles = pass.nextMaxLogFiles();
     baseCopyRate.spend(pass.oldItems());
     if (!pass.isCaughtUp()) {
       return Duration.ZERO;

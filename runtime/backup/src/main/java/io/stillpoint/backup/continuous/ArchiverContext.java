@@ -30,5 +30,6 @@ record ArchiverContext(
     KnownTimelines timelines,
     ToLongFunction<TableHandle> knownItems,
     Heartbeats heartbeats,
+    Uploader uploader,
     String server,
     EngineClock clock) {}

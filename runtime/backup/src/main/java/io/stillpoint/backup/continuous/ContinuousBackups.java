@@ -65,6 +65,7 @@ public final class ContinuousBackups implements AutoCloseable {
   private final EngineClock clock;
   private final TableWatcher watcher;
   private final Heartbeats heartbeats;
+  private final Uploader uploader = new Uploader();
   private final IdleArchives idle;
   private final Scheduler upkeep;
 
@@ -110,6 +111,7 @@ public final class ContinuousBackups implements AutoCloseable {
             timelines,
             host::lastKnownItems,
             heartbeats,
+            uploader,
             server,
             clock);
     poller =
@@ -363,6 +365,7 @@ public final class ContinuousBackups implements AutoCloseable {
   public void close() {
     monitor.removeSource(baseCopies);
     poller.close();
+    uploader.close();
     upkeep.close();
   }
 }

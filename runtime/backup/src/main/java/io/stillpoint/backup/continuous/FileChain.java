@@ -3,6 +3,7 @@ package io.stillpoint.backup.continuous;
 import static io.stillpoint.engine.codec.FieldType.LONG;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.codec.Layout;
@@ -11,6 +12,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /**
  * A sequence of files, each of which names its predecessor. The last ID therefore identifies them
@@ -21,13 +23,13 @@ import java.util.Map;
  * @param versions the number of item versions in all files
  */
 record FileChain(String name, String last, long versions) {
-  /** Stores versions, if there are any, and returns the extended chain. */
-  FileChain append(BackupStore store, String archive, List<ItemVersion> added) {
+  /** Stores versions with {@code put}, if there are any, and returns the extended chain. */
+  FileChain append(BiConsumer<String, Bytes> put, String archive, List<ItemVersion> added) {
     return added.isEmpty()
         ? this
         : new FileChain(
             name,
-            ArchiveFile.write(store, archive + name, last, added).id(),
+            ArchiveFile.write(put, archive + name, last, added).id(),
             versions + added.size());
   }
 

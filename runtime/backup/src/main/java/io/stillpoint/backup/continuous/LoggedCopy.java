@@ -245,7 +245,7 @@ public final class LoggedCopy implements AutoCloseable {
 
   private CopyState stageItems(Items from, Throttle throttle, Deadline until) {
     Scanned scanned = withIntactLog(from.pinned(), log -> scan(log, from, throttle, until));
-    FileChain base = from.base().append(target.store(), target.folder(), scanned.versions());
+    FileChain base = from.base().append(target.store()::put, target.folder(), scanned.versions());
     if (scanned.more()) {
       return new Items(scanned.pinned(), base, scanned.cursor(), scanned.scanOrderSince());
     }
@@ -303,7 +303,7 @@ public final class LoggedCopy implements AutoCloseable {
         new Staged(
             before.info(),
             before.base(),
-            before.log().append(target.store(), target.folder(), versions));
+            before.log().append(target.store()::put, target.folder(), versions));
     long next = pinned.firstChunk() + chunks.size();
     return next < pinned.endChunk()
         ? new Changes(pinned.from(next), staged, null)

@@ -43,6 +43,7 @@ import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
+import io.stillpoint.engine.testing.Waits;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.KeyAttribute;
@@ -53,8 +54,10 @@ import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.Throughput;
 import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.support.concurrent.BatchSizer;
 import io.stillpoint.support.concurrent.Stages;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,7 +70,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -113,6 +118,7 @@ class ArchiverTest {
   private final TableWatcher watcher =
       new TableWatcher(backends, deployment.knownTimelines, deployment.definitions, tables);
   private final ChangeLogs logs = new ChangeLogs(backends, tables, watcher);
+  private final Uploader uploader = new Uploader();
   @TempDir private Path folder;
   private BackupStores stores;
   private Archiver archiver;
@@ -161,6 +167,7 @@ class ArchiverTest {
                 deployment.knownTimelines,
                 table -> 0,
                 new Heartbeats("server", clock),
+                uploader,
                 "server",
                 clock),
             TABLE);
@@ -168,6 +175,7 @@ class ArchiverTest {
 
   @AfterEach
   void stop() {
+    uploader.close();
     backends.close();
     backend.close();
   }
@@ -187,6 +195,78 @@ class ArchiverTest {
     write(18, null);
     write(19, "before its copy");
     assertRestores(archive());
+  }
+
+  @Test
+  @Tag("NET-2")
+  void writesMoreFilesInEachPassWhileBehind() {
+    fallBehind(5);
+
+    archiver.runPass();
+    archiver.runPass();
+
+    Archive archive = archiver.published().orElseThrow();
+    assertEquals(5, archive.newest().log().files(stores.store(), archive.folder()).size());
+    assertRestores(archive());
+  }
+
+  @Test
+  @Tag("NET-2")
+  void storesFilesOfOnePassSideBySide() {
+    fallBehind(3);
+    CountDownLatch allStarted = new CountDownLatch(3);
+
+    runLargePass(
+        key -> {
+          allStarted.countDown();
+          Waits.await(allStarted);
+        });
+
+    assertEquals(0, allStarted.getCount());
+  }
+
+  @Test
+  @Tag("NET-2")
+  void failsPassWhoseFirstFileWasNotStored() {
+    fallBehind(2);
+    Consumer<String> rejectFileWithoutPredecessor =
+        key -> {
+          if (key.contains("--")) {
+            throw new BackupException("The store is full");
+          }
+        };
+
+    assertThrows(
+        BackupException.class, () -> runLargePass(rejectFileWithoutPredecessor), "[NET-2/stored]");
+  }
+
+  /** Leaves enough in the log for some files, the last of which is small. */
+  private void fallBehind(int files) {
+    archive();
+    IntStream.rangeClosed(0, 6 * (files - 1)).forEach(key -> write(key, "x".repeat(360_000)));
+    Waits.await(
+        "the log has all writes",
+        () ->
+            logs.<Boolean>withLog(
+                    TABLE, log -> logs.sequencer().catchUp(log, TableData.defaultDeadline()))
+                .booleanValue());
+  }
+
+  /** Runs a pass whose store only reports the key of each put. */
+  private void runLargePass(Consumer<String> onPut) {
+    BackupStore store =
+        (BackupStore)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {BackupStore.class},
+                (proxy, put, arguments) -> {
+                  onPut.accept((String) arguments[0]);
+                  return null;
+                });
+    ArchiveCheckpoint checkpoint = logs.withLog(TABLE, ArchiveCheckpoint::read);
+    ArchiverState state = ArchiverState.decode(checkpoint.state());
+    new ArchivePass(logs, uploader, store, new BatchSizer(1), state, checkpoint.nextChunk())
+        .run(state.store(), state.server(), 0, Integer.MAX_VALUE, clock.instant());
   }
 
   @Test
