@@ -9,11 +9,14 @@ import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.backup.continuous.RecoveryWindow;
+import io.stillpoint.backup.continuous.TestArchives;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.WriteNotices;
 import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.item.write.ItemWriter;
 import io.stillpoint.engine.item.write.Precondition;
@@ -31,11 +34,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,13 +53,26 @@ class IdleTableTest extends DeploymentsFixture {
 
   private final AtomicInteger calls = new AtomicInteger();
 
+  private final AtomicInteger noticeCommits = new AtomicInteger();
+
   /** Runs before each commit of an item. */
   private volatile Runnable beforeWrite = () -> {};
 
   private volatile boolean rejectsNotices;
   private final TestBackend backend =
-      TestBackend.inMemory().around("range", this::onRange).around("commit", this::onCommit);
+      TestBackend.inMemory()
+          .around("read", this::onRead)
+          .around("range", this::onRange)
+          .around("commit", this::onCommit);
   private BackupServer server;
+
+  private Object onRead(Object[] arguments, Supplier<Object> call) {
+    TableRevision first = (TableRevision) ((List<?>) arguments[0]).get(0);
+    if (!first.table().equals(SystemTables.STAMPS.id())) {
+      calls.incrementAndGet();
+    }
+    return call.get();
+  }
 
   private Object onRange(Object[] arguments, Supplier<Object> call) {
     if (!((RangeRequest) arguments[0]).table().table().equals(SystemTables.STAMPS.id())) {
@@ -66,6 +84,7 @@ class IdleTableTest extends DeploymentsFixture {
   private Object onCommit(Object[] arguments, Supplier<Object> call) {
     Change first = ((Batch) arguments[0]).changes().get(0);
     if (first.table().equals(SystemTables.STAMPS.id())) {
+      noticeCommits.incrementAndGet();
       return rejectsNotices ? Stages.completed(new CommitOutcome.Unknown("no reply")) : call.get();
     }
     calls.incrementAndGet();
@@ -132,6 +151,11 @@ class IdleTableTest extends DeploymentsFixture {
 
   /** Writes as a server that does nothing after its commit, and whose clock is given. */
   private void putOnOtherServer(TestClock clock, Map<String, AttributeValue> item) {
+    putOnOtherServer(clock, item, notices -> {});
+  }
+
+  private void putOnOtherServer(
+      TestClock clock, Map<String, AttributeValue> item, Consumer<WriteNotices> afterward) {
     BackendDirectory backends = new BackendDirectory(true, clock);
     try {
       backends
@@ -152,9 +176,68 @@ class IdleTableTest extends DeploymentsFixture {
                   new PutAction(StoredItem.of(item), Precondition.NONE),
                   false,
                   Deadline.after(Duration.ofMinutes(2))));
+      afterward.accept(tables.notices());
     } finally {
       backends.close();
     }
+  }
+
+  /** What one write has caused, itself included, beyond the surveys and the heartbeat. */
+  private record Cost(int databaseCalls, long storeWrites) {}
+
+  private Cost costOf(Runnable write) {
+    int callsBefore = calls.get() + noticeCommits.get();
+    long writesBefore = TestArchives.writesTo(server.context.stores().store());
+    write.run();
+    awaitIdle();
+    return new Cost(
+        calls.get() + noticeCommits.get() - callsBefore,
+        TestArchives.writesTo(server.context.stores().store()) - writesBefore);
+  }
+
+  /** Repeats the write if a survey has happened to find its notice open, which costs more. */
+  private void assertRunsEachTaskOnce(Runnable write) {
+    List<Cost> costs = new ArrayList<>();
+    await(
+        () -> "a write is cheaper than " + costs,
+        () -> {
+          Cost cost = costOf(write);
+          costs.add(cost);
+          return cost.databaseCalls() <= 80 && cost.storeWrites() <= 2;
+        });
+    assertRestores(null, server.contents(TABLE), "Copy");
+  }
+
+  @Test
+  @Tag("NET-6")
+  void runsEachTaskOnceForLoneWrite() {
+    assertRunsEachTaskOnce(
+        () -> {
+          int before = noticeCommits.get();
+          server.put(TABLE, 3, "at " + server.service.now());
+          await("the notice has opened and closed", () -> noticeCommits.get() >= before + 2);
+        });
+  }
+
+  @Test
+  @Tag("NET-6")
+  void runsEachTaskOnceForServerThatDiesAfterClosingItsNotice() {
+    TestClock clock = new TestClock();
+    TableRevision stamps =
+        backend
+            .storage()
+            .describe(SystemTables.STAMPS.id(), TestEngine.deadline())
+            .orElseThrow()
+            .at();
+    assertRunsEachTaskOnce(
+        () ->
+            putOnOtherServer(
+                clock,
+                Map.of("k", AttributeValue.n(server.service.now().getEpochSecond())),
+                notices -> {
+                  clock.advance(Duration.ofSeconds(14));
+                  notices.closeQuiet("local", stamps, backend.storage(), TestEngine.deadline());
+                }));
   }
 
   @Test

@@ -22,8 +22,18 @@ final class ArchiveMutants {
                 "OPS-18/restored")
             .edit(
                 "catalog/NoticeBoard.java",
-                "tables.addAll(CODEC.decode(entry.value()));",
-                "tables.addAll(CODEC.decode(entry.value())); tables.retainAll(posted.keySet());"),
+                "open.addAll(listed.open());",
+                "if (entry.key().equals(ownKey)) { open.addAll(listed.open()); }"),
+        Mutant.ofEngine(
+                "overlooks the closed notices of other servers",
+                IDLE + "runsEachTaskOnceForServerThatDiesAfterClosingItsNotice",
+                "OPS-18/restored")
+            .edit("catalog/NoticeBoard.java", "closures.addAll(listed.closed());", ""),
+        Mutant.ofEngine(
+                "commits a pass before its files are stored",
+                ARCHIVE + "failsPassWhoseFirstFileWasNotStored",
+                "NET-2/stored")
+            .edit("backup/continuous/ArchivePass.java", "uploads.forEach(Stages::await);", ""),
         Mutant.ofEngine(
                 "acknowledges a write that has outlasted its notice",
                 IDLE + "archivesWriteOfServerThatWasPausedUntilItsNoticeHadGone",

@@ -22,8 +22,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
-import io.stillpoint.engine.codec.FieldType;
-import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.catalog.NoticeEntry.Closure;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.SystemTables;
@@ -34,7 +33,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,7 +41,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +51,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A server relies on its notice for {@link #VALIDITY}, counted from before it posts it. Others
  * can read the notice for {@link #LIFETIME} at least, counted from afterward. Both are measured by
- * monotonic clocks.
+ * monotonic clocks. A server that closes a notice stops relying on it first, and keeps it listed.
  *
  * <p>Methods that take a deadline block, and throw the backend's {@code StorageException}.
  * Thread-safe.
@@ -61,12 +59,6 @@ import org.slf4j.LoggerFactory;
 final class NoticeBoard {
   static final Duration VALIDITY = Duration.ofSeconds(20);
   static final Duration LIFETIME = VALIDITY.plus(WriteNotices.MAX_READ_GAP);
-
-  static final RecordCodec<List<TableId>> CODEC =
-      RecordCodec.json(
-          "write notice",
-          fields ->
-              fields.required("tables", FieldType.listOf(FieldType.TABLE_ID), tables -> tables));
 
   private static final Logger LOG = LoggerFactory.getLogger(NoticeBoard.class);
   private static final TableId STAMPS = SystemTables.STAMPS.id();
@@ -79,11 +71,11 @@ final class NoticeBoard {
   private final EngineClock clock;
   private final EntryKey ownKey = new EntryKey(PARTITION, Bytes.utf8(UUID.randomUUID().toString()));
 
-  /** The tables in this server's entry. */
-  private final Map<TableId, Notice> posted = new ConcurrentHashMap<>();
+  /** One for each table that needs notices, whether or not it is listed now. */
+  private final Map<TableId, Notice> notices = new ConcurrentHashMap<>();
 
-  /** The tables that the next post adds or renews. */
-  private final Set<TableId> wanted = ConcurrentHashMap.newKeySet();
+  /** The notices that the next post opens or renews. */
+  private final Set<Notice> wanted = ConcurrentHashMap.newKeySet();
 
   /** Admits one post at a time, which then serves all who have waited. */
   private final Lock posting = new ReentrantLock();
@@ -94,31 +86,43 @@ final class NoticeBoard {
   /** When each version of an entry that the last read has found ends. */
   private volatile Map<WriteId, Countdown> lifetimes = Map.of();
 
-  private record Notice(Countdown validity, Countdown lifetime) {}
+  /** The closed notices of other servers that the last read has found. */
+  private volatile Set<Closure> knownClosures = Set.of();
 
   NoticeBoard(String instance, EngineClock clock) {
     this.instance = instance;
     this.clock = clock;
   }
 
-  /** Returns whether a table has a notice on which this server can rely for some time yet. */
-  boolean covers(TableId table, Duration time) {
-    Notice notice = posted.get(table);
-    return notice != null && notice.validity().remaining().compareTo(time) > 0;
+  String instance() {
+    return instance;
   }
 
-  /** Includes a table in the next post. */
-  void want(TableId table) {
-    wanted.add(table);
+  /** Returns a table's notice, on which the caller must call {@link Notice#endWrite}. */
+  Notice beginWrite(TableId table) {
+    // Within the map's lock, so that no survey forgets the notice meanwhile.
+    return notices.compute(
+        table,
+        (id, known) -> {
+          Notice notice = known != null ? known : new Notice(id, clock);
+          notice.beginWrite();
+          return notice;
+        });
   }
 
-  /** Returns once the board {@linkplain #covers covers} some tables, or has just posted them. */
-  void cover(List<TableId> tables, Duration time, StorageEngine storage, Deadline deadline) {
-    wanted.addAll(tables);
+  /** Includes a notice in the next post. */
+  void want(Notice notice) {
+    wanted.add(notice);
+  }
+
+  /** Returns once some notices {@linkplain Notice#covers cover} a time, or were just posted. */
+  void cover(List<Notice> required, Duration time, StorageEngine storage, Deadline deadline) {
+    wanted.addAll(required);
     lock(deadline);
     try {
-      if (!tables.stream().allMatch(table -> covers(table, time))) {
-        post(tables, storage, deadline);
+      if (!required.stream().allMatch(notice -> notice.covers(time))) {
+        wanted.addAll(required);
+        post(findOrCreateStamps(storage, deadline), storage, deadline);
       }
     } finally {
       posting.unlock();
@@ -136,22 +140,28 @@ final class NoticeBoard {
     throw failure("an earlier write has not ended");
   }
 
-  /** Posts some tables together with the wanted ones. The caller holds {@link #posting}. */
-  private void post(List<TableId> required, StorageEngine storage, Deadline deadline) {
+  /** Stores the entry, with the wanted notices as open. The caller holds {@link #posting}. */
+  private void post(TableRevision stamps, StorageEngine storage, Deadline deadline) {
     Countdown validity = clock.after(VALIDITY);
-    Set<TableId> renewed = new LinkedHashSet<>(wanted);
-    renewed.addAll(required);
-    posted.values().removeIf(notice -> notice.lifetime().hasPassed());
-    Bytes value =
-        CODEC.encode(Stream.concat(posted.keySet().stream(), renewed.stream()).distinct().toList());
-    replaceOwnEntry(value, storage, deadline);
-    Notice notice = new Notice(validity, clock.after(LIFETIME));
-    renewed.forEach(table -> posted.put(table, notice));
+    Set<Notice> renewed = new HashSet<>(wanted);
+    List<TableId> tables = new ArrayList<>();
+    List<Closure> closed = new ArrayList<>();
+    for (Notice notice : notices.values()) {
+      if (renewed.contains(notice)) {
+        tables.add(notice.table());
+      } else if (notice.isListed()) {
+        tables.add(notice.table());
+        notice.closure().ifPresent(closed::add);
+      }
+    }
+    replaceOwnEntry(
+        NoticeEntry.CODEC.encode(new NoticeEntry(tables, closed)), stamps, storage, deadline);
+    renewed.forEach(notice -> notice.onPosted(validity));
     wanted.removeAll(renewed);
   }
 
-  private void replaceOwnEntry(Bytes value, StorageEngine storage, Deadline deadline) {
-    TableRevision stamps = findOrCreateStamps(storage, deadline);
+  private void replaceOwnEntry(
+      Bytes value, TableRevision stamps, StorageEngine storage, Deadline deadline) {
     do {
       Batch batch = batchOf(stamps, Change.put(STAMPS, SPACE, ownKey, ownEntry, value));
       CommitOutcome outcome = Stages.await(storage.commit(batch, deadline));
@@ -198,7 +208,9 @@ final class NoticeBoard {
   }
 
   /** Implements {@link WriteNotices#exchange}. */
-  Set<TableId> exchange(TableRevision stamps, StorageEngine storage, Deadline deadline) {
+  WriteNotices.Activity exchange(
+      Set<TableId> tables, TableRevision stamps, StorageEngine storage, Deadline deadline) {
+    track(tables);
     List<Entry> current = new ArrayList<>();
     List<Entry> expired = new ArrayList<>();
     Map<WriteId, Countdown> found = new HashMap<>();
@@ -213,19 +225,53 @@ final class NoticeBoard {
     }
     lifetimes = found;
     // Only now, so that a damaged entry fails the surveys no longer than until it expires.
-    Set<TableId> tables = new HashSet<>();
+    NoticeEntry own = NoticeEntry.EMPTY;
+    Set<TableId> open = new HashSet<>();
+    Set<Closure> closures = new HashSet<>();
     for (Entry entry : current) {
-      tables.addAll(CODEC.decode(entry.value()));
-    }
-    for (TableId table : posted.keySet()) {
-      if (covers(table, Duration.ZERO) && !tables.contains(table)) {
-        // A rollback may have taken the notice.
-        tables.add(table);
-        want(table);
+      NoticeEntry listed = NoticeEntry.CODEC.decode(entry.value());
+      open.addAll(listed.open());
+      if (entry.key().equals(ownKey)) {
+        own = listed;
+      } else {
+        closures.addAll(listed.closed());
       }
     }
-    maintain(expired, stamps, storage, deadline);
-    return tables;
+    for (Notice lost : missingFrom(own)) {
+      open.add(lost.table());
+      want(lost);
+    }
+    maintain(own, expired, stamps, storage, deadline);
+    Set<TableId> newlyClosed =
+        closures.stream()
+            .filter(closure -> !knownClosures.contains(closure))
+            .map(Closure::table)
+            .collect(Collectors.toSet());
+    knownClosures = closures;
+    return new WriteNotices.Activity(open, newlyClosed);
+  }
+
+  /** Starts to time the pauses of new tables, and forgets the tables that need no more notices. */
+  private void track(Set<TableId> tables) {
+    tables.forEach(table -> notices.computeIfAbsent(table, id -> new Notice(id, clock)));
+    for (TableId table : notices.keySet()) {
+      if (!tables.contains(table)) {
+        notices.computeIfPresent(table, (id, notice) -> notice.isInUse() ? notice : null);
+      }
+    }
+  }
+
+  /** Returns the notices that a rollback may have taken from this server's stored entry. */
+  private List<Notice> missingFrom(NoticeEntry own) {
+    Set<TableId> open = own.open();
+    Set<Closure> closed = new HashSet<>(own.closed());
+    return notices.values().stream()
+        .filter(notice -> !open.contains(notice.table()))
+        .filter(
+            notice ->
+                notice.covers(Duration.ZERO)
+                    || notice.closure().filter(closure -> !closed.contains(closure)).isPresent())
+        .toList();
   }
 
   private static List<Entry> readAll(
@@ -245,16 +291,53 @@ final class NoticeBoard {
     }
   }
 
-  /** Renews and deletes notices. A failure only makes a later writer wait for its own post. */
+  /** Implements {@link WriteNotices#closeQuiet}. */
+  void closeQuiet(TableRevision stamps, StorageEngine storage, Deadline deadline) {
+    lock(deadline);
+    try {
+      if (closeQuietNotices()) {
+        post(stamps, storage, deadline);
+      }
+    } finally {
+      posting.unlock();
+    }
+  }
+
+  /** Returns whether any notice has closed. The caller holds {@link #posting}. */
+  private boolean closeQuietNotices() {
+    boolean any = false;
+    for (Notice notice : notices.values()) {
+      // A renewal must reach the entry first, because it may replace a lost notice.
+      any |= !wanted.contains(notice) && notice.closeIfQuiet();
+    }
+    return any;
+  }
+
+  private boolean isOpen(TableId table) {
+    Notice notice = notices.get(table);
+    return notice != null && notice.isListed() && notice.closure().isEmpty();
+  }
+
+  /**
+   * Renews, closes and deletes notices. A failure only prolongs the polling, or makes a later
+   * writer wait for its own post.
+   */
   private void maintain(
-      List<Entry> expired, TableRevision stamps, StorageEngine storage, Deadline deadline) {
+      NoticeEntry own,
+      List<Entry> expired,
+      TableRevision stamps,
+      StorageEngine storage,
+      Deadline deadline) {
     if (!posting.tryLock()) {
       return;
     }
     try {
-      if (!wanted.isEmpty()
-          || posted.values().stream().anyMatch(notice -> notice.lifetime().hasPassed())) {
-        post(List.of(), storage, deadline);
+      if (own.tables().isEmpty()) {
+        // Most likely the entry has expired. Expecting that saves the next writer a round trip.
+        ownEntry = Expectation.absent();
+      }
+      if (closeQuietNotices() || !wanted.isEmpty() || !own.open().stream().allMatch(this::isOpen)) {
+        post(stamps, storage, deadline);
       }
       for (Entry entry : expired) {
         Change delete = Change.delete(STAMPS, SPACE, entry.key(), Expectation.unchanged(entry));

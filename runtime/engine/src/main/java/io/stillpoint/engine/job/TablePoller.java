@@ -119,10 +119,11 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
 
   /** Returns the status of a table's newest copy. */
   public synchronized Optional<Status<T>> status(TableId table) {
-    return instances.values().stream()
-        .flatMap(tables -> Stream.ofNullable(tables.get(table)))
-        .map(Polled::status)
-        .reduce(this::newer);
+    return copiesOf(table).map(Polled::status).reduce(this::newer);
+  }
+
+  private Stream<Polled> copiesOf(TableId table) {
+    return instances.values().stream().flatMap(tables -> Stream.ofNullable(tables.get(table)));
   }
 
   private Status<T> newer(Status<T> one, Status<T> other) {
@@ -133,12 +134,11 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
 
   /** Treats a table as being written to, until the next survey. */
   public synchronized void wake(TableId table) {
-    for (Map<TableId, Polled> tables : instances.values()) {
-      Polled polled = tables.get(table);
-      if (polled != null) {
-        polled.onLocalChange();
-      }
-    }
+    copiesOf(table).forEach(Polled::onLocalChange);
+  }
+
+  synchronized void onLoneWrite(TableId table) {
+    copiesOf(table).forEach(Polled::onFinishedWrites);
   }
 
   /**
@@ -204,7 +204,7 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
     private @Nullable String problem;
     private int failures;
 
-    /** The time of the last survey if that found no write notice; otherwise null. */
+    /** The time of the last survey if that found no open notice; otherwise null. */
     private @Nullable Instant unwrittenAt;
 
     private Instant idleAt = Instant.EPOCH;
@@ -215,6 +215,9 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
 
     /** Whether work may have arrived since the current run began. */
     private boolean woken;
+
+    /** Whether writes have ended since then, so that the next run must not queue as idle. */
+    private boolean hasNewWrites;
 
     /** Cancels the timer that ends the task's sleep. Null unless it sleeps. */
     private @Nullable Runnable cancelAlarm;
@@ -249,16 +252,28 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
       wake();
     }
 
+    /** Has the task run once more, without polling for further writes. */
+    void onFinishedWrites() {
+      hasNewWrites = true;
+      wake();
+    }
+
+    private boolean isUrgent() {
+      return unwrittenAt == null || hasNewWrites;
+    }
+
     void onSurvey(LocatedTable found, Survey survey) {
       surveyOverdue = clock.after(WriteNotices.MAX_READ_GAP);
       if (hasChangedSince(survey)) {
         return;
       }
-      boolean written = survey.written().contains(id());
+      boolean written = survey.notices().open().contains(id());
       boolean redefined = !found.stored().equals(copy.stored());
       copy = found;
       unwrittenAt = written ? null : survey.time();
-      if (scheduledRuns == 0 || written || redefined || !survey.gapless()) {
+      if (survey.notices().newlyClosed().contains(id())) {
+        onFinishedWrites();
+      } else if (scheduledRuns == 0 || written || redefined || !survey.gapless()) {
         wake();
       } else if (cancelAlarm != null) {
         idleAt = survey.time();
@@ -272,7 +287,7 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
           cancelAlarm.run();
           cancelAlarm = null;
           runAfter(Duration.ZERO);
-        } else if (scheduledRuns == 0 || (queuedAsIdle && unwrittenAt == null)) {
+        } else if (scheduledRuns == 0 || (queuedAsIdle && isUrgent())) {
           runAfter(Duration.ZERO);
         }
       }
@@ -286,7 +301,7 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
 
     void runAfter(Duration delay) {
       long number = ++scheduledRuns;
-      queuedAsIdle = unwrittenAt != null;
+      queuedAsIdle = !isUrgent();
       (queuedAsIdle ? idleScheduler : scheduler)
           .schedule(copy.instance(), () -> run(number), delay);
     }
@@ -301,6 +316,7 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
         table = copy.toHandle();
         idle = unwrittenAt != null;
         woken = false;
+        hasNewWrites = false;
         queuedAsIdle = false;
       }
       try {

@@ -3,6 +3,7 @@ package io.stillpoint.engine.job;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.catalog.DefinitionCache;
@@ -26,9 +27,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +50,9 @@ public final class TableWatcher implements AutoCloseable {
   /** A time of day that departs this far from the monotonic clock has been set. */
   private static final Duration CLOCK_STEP = Duration.ofSeconds(5);
 
+  /** How long the notice of a lone write stays open, in case its client sends a few more. */
+  private static final Duration CLOSE_DELAY = Duration.ofMillis(250);
+
   private final BackendDirectory backends;
   private final KnownTimelines knownTimelines;
   private final DefinitionCache definitions;
@@ -56,7 +60,7 @@ public final class TableWatcher implements AutoCloseable {
   private final EngineClock clock;
   private final Scheduler timer;
   private final InstanceScheduler surveys;
-  private final Consumer<TableId> onWrite = this::wake;
+  private final WriteNotices.Listener onWrite = new LocalWrites();
   private final Map<String, Surveyor> surveyors = new ConcurrentHashMap<>();
   private final List<TablePoller<?>> pollers = new CopyOnWriteArrayList<>();
 
@@ -122,10 +126,25 @@ public final class TableWatcher implements AutoCloseable {
     surveys.close();
   }
 
+  private final class LocalWrites implements WriteNotices.Listener {
+    @Override
+    public void onLoneWrite(String instance, TableId table) {
+      pollers.forEach(poller -> poller.onLoneWrite(table));
+      surveyors.computeIfAbsent(instance, Surveyor::new).closeNoticesSoon();
+    }
+
+    @Override
+    public void onWrites(TableId table) {
+      wake(table);
+    }
+  }
+
   /** Makes the surveys of one instance, one at a time. */
   private final class Surveyor {
     private final String instance;
     private final AtomicBoolean running = new AtomicBoolean();
+    private final AtomicBoolean closeScheduled = new AtomicBoolean();
+    private volatile @Nullable TableRevision lastStamps;
     private @Nullable Survey last;
     private @Nullable String lastTimeline;
 
@@ -136,6 +155,25 @@ public final class TableWatcher implements AutoCloseable {
     void start() {
       if (running.compareAndSet(false, true)) {
         surveys.schedule(instance, this::run, Duration.ZERO);
+      }
+    }
+
+    /** Does not wait for the next survey, so that few servers ever see the notices as open. */
+    void closeNoticesSoon() {
+      TableRevision stamps = lastStamps;
+      if (stamps != null && closeScheduled.compareAndSet(false, true)) {
+        surveys.schedule(instance, () -> closeNotices(stamps), CLOSE_DELAY);
+      }
+    }
+
+    private void closeNotices(TableRevision stamps) {
+      try {
+        notices.closeQuiet(
+            instance, stamps, backends.unleased(instance), TableData.defaultDeadline());
+      } catch (StorageException | ServiceException e) {
+        LOG.debug("Cannot close the write notices of '{}': {}", instance, e.getMessage());
+      } finally {
+        closeScheduled.set(false);
       }
     }
 
@@ -161,15 +199,25 @@ public final class TableWatcher implements AutoCloseable {
       List<LocatedTable> tables =
           catalog.values().stream().filter(TableWatcher::isWatched).toList();
       LocatedTable stamps = catalog.get(SystemTables.STAMPS.id());
-      boolean mayHaveNotices =
-          tables.stream().map(LocatedTable::definition).anyMatch(WriteNotices::needsNotice);
-      Set<TableId> written = stamps != null && mayHaveNotices ? exchangeNotices(stamps) : Set.of();
-      return new Survey(instance, time, nanoTime, tables, written, sameTimeline && followsLast());
+      WriteNotices.Activity activity =
+          stamps == null
+              ? WriteNotices.Activity.NONE
+              : exchangeNotices(tables, stamps.stored().at());
+      return new Survey(instance, time, nanoTime, tables, activity, sameTimeline && followsLast());
     }
 
-    private Set<TableId> exchangeNotices(LocatedTable stamps) {
-      return notices.exchange(
-          instance, stamps.stored().at(), backends.unleased(instance), TableData.defaultDeadline());
+    private WriteNotices.Activity exchangeNotices(List<LocatedTable> tables, TableRevision stamps) {
+      lastStamps = stamps;
+      Set<TableId> noticed =
+          tables.stream()
+              .map(LocatedTable::definition)
+              .filter(WriteNotices::needsNotice)
+              .map(TableDefinition::id)
+              .collect(Collectors.toSet());
+      return noticed.isEmpty()
+          ? WriteNotices.Activity.NONE
+          : notices.exchange(
+              instance, noticed, stamps, backends.unleased(instance), TableData.defaultDeadline());
     }
 
     /** Measures from the start of the last survey to the end of this one. */

@@ -78,6 +78,16 @@ class CatalogGoldenTest {
 
   @Test
   void writeNotice() {
-    assertSameBytes("write-notice.json", List.of(TABLE_ID), NoticeBoard.CODEC);
+    assertSameBytes(
+        "write-notice.json", new NoticeEntry(List.of(TABLE_ID), List.of()), NoticeEntry.CODEC);
+  }
+
+  @Test
+  void closedWriteNotice() {
+    assertSameBytes(
+        "write-notice.closed.json",
+        new NoticeEntry(
+            List.of(TABLE_ID), List.of(new NoticeEntry.Closure(TABLE_ID, Long.MIN_VALUE))),
+        NoticeEntry.CODEC);
   }
 }
