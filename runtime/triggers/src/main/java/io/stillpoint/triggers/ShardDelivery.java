@@ -33,10 +33,16 @@ final class ShardDelivery implements AutoCloseable {
   private static final Backoff BACKOFF =
       new Backoff(Duration.ofMillis(200), Duration.ofSeconds(30));
 
-  /** Follows an event that was not full, because each event costs a checkpoint. */
+  /** Follows a read that did not fill an event, because each event costs a checkpoint. */
   private static final Duration BATCHING_PAUSE = Duration.ofMillis(50);
 
   private static final Duration GAP_POLL_INTERVAL = Duration.ofSeconds(2);
+
+  /** An event of this size counts as full, however few records it has. */
+  private static final int FULL_EVENT_BYTES = 512 << 10;
+
+  /** Reading ahead gains little for a function that takes longer, and would tie up memory. */
+  private static final Duration SLOW_CALL = Duration.ofSeconds(1);
 
   private sealed interface Phase {}
 
@@ -51,17 +57,24 @@ final class ShardDelivery implements AutoCloseable {
    */
   private record Ready(Event event, Countdown stale) implements Phase {}
 
-  private record Calling(Event event, CompletableFuture<Outcome> outcome, Future<?> thread)
+  private record Calling(
+      Event event, CompletableFuture<Outcome> outcome, Future<?> thread, Countdown slow)
       implements Phase {}
 
   private final TriggerContext context;
   private final Trigger trigger;
   private final int number;
   private final MemoryBudget.Reservation memory;
+  private final ReadAhead ahead;
   private ShardState state;
   private Phase phase;
   private boolean mayHaveRecords = true;
   private int batchSize;
+
+  /**
+   * Whether the last read filled an event, and the function has been quick and successful since.
+   */
+  private boolean catchingUp;
 
   /**
    * Where this server left the shard under an earlier claim, until the next read has checked it.
@@ -83,6 +96,7 @@ final class ShardDelivery implements AutoCloseable {
     this.number = number;
     this.state = state;
     memory = context.memory().newReservation();
+    ahead = new ReadAhead(context.memory());
     batchSize = trigger.definition().batchSize();
     phase = new Waiting(context.host().clock().after(Duration.ZERO));
   }
@@ -113,12 +127,22 @@ final class ShardDelivery implements AutoCloseable {
   }
 
   /**
-   * Returns the time until {@link #advance} has work, or empty if that takes a write or a reply.
+   * Returns the time until {@link #readIfDue} has work, or empty if that takes a write or a reply.
    */
   Optional<Duration> dueIn() {
     return phase instanceof Waiting waiting && mayHaveRecords
         ? Optional.of(waiting.pause().remaining())
         : Optional.empty();
+  }
+
+  boolean hasReadAhead() {
+    return !ahead.isEmpty();
+  }
+
+  /** Has the shard read its next event again, and only that one. */
+  void dropReadAhead() {
+    ahead.clear();
+    catchingUp = false;
   }
 
   void onWrite() {
@@ -141,15 +165,28 @@ final class ShardDelivery implements AutoCloseable {
               onReply.run();
             }
           };
-      phase = new Calling(ready.event(), outcome, context.calls().submit(Executors.callable(call)));
+      phase =
+          new Calling(
+              ready.event(),
+              outcome,
+              context.calls().submit(Executors.callable(call)),
+              context.host().clock().after(SLOW_CALL));
     }
   }
 
-  /** Takes the function's reply if it has come, and reads the next event if that is due. Blocks. */
-  void advance() {
-    if (phase instanceof Calling calling && calling.outcome().isDone()) {
-      onOutcome(calling.event(), calling.outcome().join());
+  /** Takes the function's reply if it has come. Blocks only to write a dead letter. */
+  void takeReply() {
+    if (phase instanceof Calling calling) {
+      if (calling.outcome().isDone()) {
+        onOutcome(calling.event(), calling.outcome().join());
+      } else if (calling.slow().hasPassed()) {
+        dropReadAhead();
+      }
     }
+  }
+
+  /** Reads the next events if that is due. Blocks. */
+  void readIfDue() {
     if (phase instanceof Waiting waiting && mayHaveRecords && waiting.pause().hasPassed()) {
       try {
         if (state.state() == State.GAP) {
@@ -168,10 +205,11 @@ final class ShardDelivery implements AutoCloseable {
     StreamReader.Records page = withReader(this::readPage);
     Bookmark from = state.next();
     if (!page.records().isEmpty()) {
-      Event event = Event.of(trigger, page);
-      memory.resize(event.json().length());
-      state = state.withWaitingSince(event.records().get(0).time());
-      phase = new Ready(event, context.host().clock().after(TriggerJobs.LEASE.dividedBy(2)));
+      List<Event> events = Event.allOf(trigger, page, batchSize);
+      Event first = events.get(0);
+      prepare(first);
+      ahead.offer(events.subList(1, events.size()));
+      catchingUp = first.records().size() == batchSize || first.json().length() >= FULL_EVENT_BYTES;
       return;
     }
     ShardIterator next = page.next();
@@ -183,21 +221,29 @@ final class ShardDelivery implements AutoCloseable {
     pause(BATCHING_PAUSE);
   }
 
+  private void prepare(Event event) {
+    memory.resize(event.json().length());
+    state = state.withWaitingSince(event.records().get(0).time());
+    phase = new Ready(event, context.host().clock().after(TriggerJobs.LEASE.dividedBy(2)));
+  }
+
   private StreamReader.Records readPage(StreamReader reader) {
     formerPlace
         .filter(reader::isRolledBack)
         .ifPresent(lost -> state = state.with(state.trail().afterLossOf(lost)));
     formerPlace = Optional.empty();
+    boolean isolatingFailure = batchSize < trigger.definition().batchSize();
+    int limit = catchingUp && !isolatingFailure ? ReadAhead.recordsPerRead(batchSize) : batchSize;
     StreamReader.Records page;
     try {
-      page = reader.read(number, state.next(), batchSize, memory);
+      page = reader.read(number, state.next(), limit, memory);
     } catch (ServiceException e) {
       if (e.type() != ErrorType.TRIMMED_DATA_ACCESS || !reader.isRolledBack(state.next())) {
         throw e;
       }
       rewind(reader);
       memory.close();
-      page = reader.read(number, state.next(), batchSize, memory);
+      page = reader.read(number, state.next(), limit, memory);
     }
     state = state.with(state.trail().afterReadOn(reader.instance(), context.host().timelines()));
     return page;
@@ -260,9 +306,16 @@ final class ShardDelivery implements AutoCloseable {
     if (outcome instanceof Outcome.Processed) {
       int size = event.records().size();
       advanceTo(state.afterDelivery(event.records().get(size - 1).end(), size));
-      pause(size < batchSize ? BATCHING_PAUSE : Duration.ZERO);
+      if (ahead.isEmpty()) {
+        pause(catchingUp || size == batchSize ? Duration.ZERO : BATCHING_PAUSE);
+      } else {
+        prepare(ahead.take());
+      }
       batchSize = Math.min(trigger.definition().batchSize(), 2 * batchSize);
-    } else if (outcome instanceof Outcome.Failed failed) {
+      return;
+    }
+    dropReadAhead();
+    if (outcome instanceof Outcome.Failed failed) {
       onFunctionError(event, failed);
     } else if (outcome instanceof Outcome.Unreachable unreachable) {
       retry("Cannot reach the function: " + unreachable.reason() + ".");
@@ -345,6 +398,7 @@ final class ShardDelivery implements AutoCloseable {
     if (phase instanceof Calling calling) {
       calling.thread().cancel(true);
     }
+    ahead.clear();
     memory.close();
   }
 }

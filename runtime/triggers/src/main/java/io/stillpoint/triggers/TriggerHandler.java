@@ -4,19 +4,23 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.job.JobDeclinedException;
 import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.triggers.admin.Triggers;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Runs one trigger. An event is read in one step and sent in the next. In between, the runner saves
- * the checkpoint and confirms that this server still owns the job. A takeover therefore repeats one
- * event of each shard at most.
+ * Runs one trigger. An event is prepared in one step and sent in the next. In between, the runner
+ * saves the checkpoint and confirms that this server still owns the job. A takeover therefore
+ * repeats one event of each shard at most.
  */
 final class TriggerHandler implements JobHandler {
   /** Writes and replies end this wait. It only has to be well within the lease. */
@@ -37,6 +41,9 @@ final class TriggerHandler implements JobHandler {
   private boolean hasSaved;
   private int nextShard;
 
+  /** Lasts as long as the last reads did; see {@link #readDelay}. */
+  private Countdown readPause;
+
   /**
    * Creates a handler.
    *
@@ -46,6 +53,7 @@ final class TriggerHandler implements JobHandler {
     this.context = context;
     this.wakeUp = wakeUp;
     this.trigger = trigger;
+    readPause = context.host().clock().after(Duration.ZERO);
     saved = trigger.shardsAt(checkpoint);
     for (ShardState state : saved) {
       shards.add(new ShardDelivery(context, trigger, shards.size(), state));
@@ -70,10 +78,17 @@ final class TriggerHandler implements JobHandler {
     shards.forEach(shard -> shard.send(wakeUp));
     boolean ended = saved.stream().allMatch(shard -> shard.state() == Triggers.State.ENDED);
     boolean mustPoll = !ended && !context.signals().covers(trigger.table());
-    if (written.getAndSet(false) || mustPoll || hasNewTimeline()) {
+    boolean newTimeline = hasNewTimeline();
+    if (newTimeline) {
+      shards.forEach(ShardDelivery::dropReadAhead);
+    }
+    if (written.getAndSet(false) || mustPoll || newTimeline) {
       shards.forEach(ShardDelivery::onWrite);
     }
-    advanceShards();
+    forEachShard(ShardDelivery::takeReply);
+    if (readDelay().isZero()) {
+      readShards();
+    }
     List<ShardState> states = shards.stream().map(ShardDelivery::state).toList();
     if (!states.equals(saved) || shards.stream().anyMatch(ShardDelivery::isReady)) {
       saved = states;
@@ -81,19 +96,40 @@ final class TriggerHandler implements JobHandler {
       return new Step.More(ShardState.CHECKPOINT.encode(states));
     }
     declineIfUnreadable();
-    Stream<Duration> waits = shards.stream().flatMap(shard -> shard.dueIn().stream());
+    Stream<Duration> waits =
+        shards.stream()
+            .flatMap(shard -> shard.dueIn().stream())
+            .map(due -> Collections.max(List.of(due, readDelay())));
     return new Step.Queued(
         waits.reduce(IDLE_WAIT, BinaryOperator.minBy(Comparator.naturalOrder())));
+  }
+
+  /**
+   * Returns how long reads must wait for events that were read ahead. Otherwise each event of a
+   * busy shard would wait for a read of every quiet one.
+   */
+  private Duration readDelay() {
+    return shards.stream().anyMatch(ShardDelivery::hasReadAhead)
+        ? readPause.remaining()
+        : Duration.ZERO;
+  }
+
+  private void readShards() {
+    EngineClock clock = context.host().clock();
+    long start = clock.nanoTime();
+    forEachShard(ShardDelivery::readIfDue);
+    readPause =
+        clock.after(Duration.ofNanos(Math.min(clock.nanoTime() - start, STEP_DURATION.toNanos())));
   }
 
   /**
    * Ends early on a slow database, because the reads of all shards together could outlast the
    * lease.
    */
-  private void advanceShards() {
+  private void forEachShard(Consumer<ShardDelivery> action) {
     Deadline slow = Deadline.after(STEP_DURATION);
     for (int i = 0; i < shards.size(); i++) {
-      shards.get(nextShard).advance();
+      action.accept(shards.get(nextShard));
       nextShard = (nextShard + 1) % shards.size();
       if (slow.hasPassed()) {
         wakeUp.run();

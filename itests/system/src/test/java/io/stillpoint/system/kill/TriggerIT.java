@@ -117,6 +117,21 @@ class TriggerIT {
   }
 
   @Test
+  @Tag("NET-2")
+  void keepsOrderWhenFunctionFailsAmongEventsThatWereReadAhead() throws Exception {
+    try (ServerProcess server = ServerProcess.start(folder)) {
+      createTable(server, "Orders");
+      function.poison.add(20L);
+      write(server, 90);
+      create(server, "--starting-position trim-horizon --batch-size 3");
+      await("the record before the failing one", () -> function.processed.contains(19L));
+      function.poison.clear();
+
+      awaitAll();
+    }
+  }
+
+  @Test
   void refusesTargetThatWasChangedInTheDatabase() throws Exception {
     try (TestDeployment deployment = new TestDeployment(folder)) {
       ServerProcess server = deployment.join();
