@@ -30,6 +30,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -168,7 +169,15 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
 
   @Override
   public List<Metric> metrics() {
-    return Stream.concat(usage.metrics().stream(), failingTables.metrics().stream()).toList();
+    Metric tokenLag =
+        new Metric(
+            "token_lag_seconds",
+            "Time since the last finished sweep of expired request tokens began",
+            Map.of(),
+            Math.max(0, engine.tokenSweeper().lag().toMillis()) / 1e3);
+    return Stream.of(usage.metrics(), failingTables.metrics(), List.of(tokenLag))
+        .flatMap(List::stream)
+        .toList();
   }
 
   @Override

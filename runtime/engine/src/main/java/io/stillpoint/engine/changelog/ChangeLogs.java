@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -193,6 +194,18 @@ public final class ChangeLogs implements AutoCloseable {
     return problems;
   }
 
+  /** Returns for how long each log has been trimmed without getting done. Does not block. */
+  public Map<TableDefinition, Duration> trimLags() {
+    Instant now = sequencer.clock().instant();
+    return poller.status().stream()
+        .collect(
+            Collectors.toMap(
+                TablePoller.Status::table,
+                status ->
+                    Duration.between(
+                        Objects.requireNonNullElse(status.task().trimmingSince, now), now)));
+  }
+
   private Duration lag(TablePoller.Status<Maintenance> status) {
     Instant until = Collections.max(List.of(status.idleAt(), status.task().sequencedUntil));
     return Duration.between(until, sequencer.clock().instant());
@@ -217,6 +230,9 @@ public final class ChangeLogs implements AutoCloseable {
 
     /** Spaces out failing fences, because each attempt can hold up the table's writers. */
     private Countdown nextUpkeep = backends.clock().after(Duration.ZERO);
+
+    /** When the current series of trims began; null if the last one left nothing to trim. */
+    private volatile @Nullable Instant trimmingSince;
 
     /** Why the last fence or trim failed, or null. */
     private volatile @Nullable String upkeepProblem;
@@ -296,8 +312,10 @@ public final class ChangeLogs implements AutoCloseable {
           return true;
         }
         if (nextTrim.hasPassed()) {
+          trimmingSince = Objects.requireNonNullElse(trimmingSince, sequencer.clock().instant());
           boolean moreToTrim = sequencer.trim(log);
           if (!moreToTrim) {
+            trimmingSince = null;
             nextTrim = backends.clock().after(TRIM_INTERVAL);
           }
         }

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class Sequencer {
   private static final Duration RETRY_DELAY = Duration.ofMillis(2);
   private static final int MAX_TRIMMED_CHUNKS = 100;
+  private static final int TRIM_ATTEMPTS = 4;
 
   /** Stream readers wait for a pass, so it takes more records only if the backend is quick. */
   private static final int INITIAL_RECORDS = 500;
@@ -185,15 +186,36 @@ public final class Sequencer {
         oldest.stream()
             .takeWhile(chunk -> chunk.time() < Math.min(horizon, head.mark()))
             .map(chunk -> log.delete(Chunk.key(chunk.number()), Expectation.any()))
-            .collect(Collectors.toCollection(ArrayList::new));
+            .toList();
     if (changes.isEmpty()) {
       return oldest.get(0).time() < horizon && log.fence(head);
     }
     long first = head.first() + changes.size();
-    LogHead trimmed = head.trimmedTo(first, lastRecordsBefore(first, log, head));
-    changes.addAll(0, HeadLocator.replace(log, trimmed));
-    log.commit(changes);
+    commitTrim(log, head.trimmedTo(first, lastRecordsBefore(first, log, head)), changes);
     return true;
+  }
+
+  /**
+   * Applies a trim to the latest head. On a busy log, some pass always replaces the head while the
+   * trim reads its chunks, so starting over would never succeed.
+   */
+  private static void commitTrim(ChangeLog log, LogHead planned, List<Change> deletes) {
+    for (int attempt = 0; attempt < TRIM_ATTEMPTS; attempt++) {
+      LogHead head = log.head();
+      boolean onlyAppended =
+          head.first() + deletes.size() == planned.first()
+              && head.next() >= planned.next()
+              && head.mark() >= planned.mark();
+      if (!onlyAppended) {
+        return;
+      }
+      LogHead trimmed = head.trimmedTo(planned.first(), planned.trimmed());
+      List<Change> changes = new ArrayList<>(deletes);
+      changes.addAll(0, HeadLocator.replace(log, trimmed));
+      if (log.commit(changes).isEmpty()) {
+        return;
+      }
+    }
   }
 
   /** Returns what {@link LogHead#trimmed} becomes once the log starts with a later chunk. */

@@ -36,7 +36,11 @@ import org.slf4j.LoggerFactory;
 public final class TokenSweeper {
   private static final Logger LOG = LoggerFactory.getLogger(TokenSweeper.class);
   private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(5);
-  private static final int PAGE_ENTRIES = 100;
+  private static final int PAGE_ENTRIES = 1_000;
+
+  /** A much larger commit would lock the whole table on PostgreSQL. */
+  private static final int DELETES_PER_COMMIT = 200;
+
   private static final long PAGE_BYTES = 1 << 18;
 
   private record Table(String account, String name) {}
@@ -46,10 +50,14 @@ public final class TokenSweeper {
   private final InstantSource clock;
   private final Set<Table> tables = ConcurrentHashMap.newKeySet();
 
+  /** When the last finished sweep began. */
+  private volatile Instant sweptUntil;
+
   public TokenSweeper(TableAccess access, BatchSizers sizers, InstantSource clock) {
     this.sizers = sizers;
     this.access = access;
     this.clock = clock;
+    sweptUntil = clock.instant();
   }
 
   /** Returns whether a stored token has expired by the system clock. */
@@ -62,8 +70,14 @@ public final class TokenSweeper {
     tables.add(new Table(account, name));
   }
 
+  /** Returns the time since the last finished sweep began, which grows if sweeps cannot keep up. */
+  public Duration lag() {
+    return Duration.between(sweptUntil, clock.instant());
+  }
+
   /** Sweeps each tracked table once, blocking on backends. */
   public void sweep() {
+    Instant start = clock.instant();
     for (Table table : List.copyOf(tables)) {
       if (Thread.currentThread().isInterrupted()) {
         return;
@@ -84,6 +98,7 @@ public final class TokenSweeper {
         tables.add(table);
       }
     }
+    sweptUntil = start;
   }
 
   /**
@@ -125,8 +140,6 @@ public final class TokenSweeper {
       return Optional.empty();
     }
     Instant now = Instant.ofEpochMilli(clock.millis());
-    // During a swap, each delete also writes a dirty key.
-    int limit = Math.max(1, Math.min(size, storage.limits().maxBatchEntries() / 2));
     Page page =
         Stages.await(
             storage.range(
@@ -134,7 +147,7 @@ public final class TokenSweeper {
                     table.at(),
                     Spaces.TOKENS,
                     new KeyRange.OfSpace(from, null),
-                    limit,
+                    size,
                     PAGE_BYTES,
                     Fetch.VALUES,
                     false),
@@ -148,13 +161,25 @@ public final class TokenSweeper {
                     Change.delete(
                         table.id(), Spaces.TOKENS, entry.key(), Expectation.unchanged(entry)))
             .toList();
-    boolean applied =
-        deletes.isEmpty() || MaintenanceWrites.commit(storage, table, deletes, deadline).isEmpty();
+    boolean applied = commit(storage, table, deletes, deadline);
     if (!applied || deletes.size() < entries.size()) {
       tables.add(tracked);
     }
     return page.more()
         ? Optional.of(entries.get(entries.size() - 1).key().next())
         : Optional.empty();
+  }
+
+  /** Returns whether all deletes were applied. */
+  private static boolean commit(
+      StorageEngine storage, TableHandle table, List<Change> deletes, Deadline deadline) {
+    // During a swap, each delete also writes a dirty key.
+    int size = Math.max(1, Math.min(DELETES_PER_COMMIT, storage.limits().maxBatchEntries() / 2));
+    boolean applied = true;
+    for (int from = 0; from < deletes.size(); from += size) {
+      List<Change> part = deletes.subList(from, Math.min(deletes.size(), from + size));
+      applied &= MaintenanceWrites.commit(storage, table, part, deadline).isEmpty();
+    }
+    return applied;
   }
 }

@@ -36,6 +36,16 @@ public final class ChangeLogMonitor implements MetricSource, HealthCheck {
                         table.account(),
                         table.name(),
                         Math.max(0, lag.toMillis()) / 1e3)));
+    logs.trimLags()
+        .forEach(
+            (table, lag) ->
+                metrics.add(
+                    Metric.ofTable(
+                        "trim_lag_seconds",
+                        "Time for which the removal of expired change records has had work left",
+                        table.account(),
+                        table.name(),
+                        Math.max(0, lag.toMillis()) / 1e3)));
     return metrics;
   }
 

@@ -426,6 +426,23 @@ class ChangeLogTest {
   }
 
   @Test
+  @Tag("NET-2")
+  void trimsAlthoughAnotherServerAppendsMeanwhile() {
+    put("a", 1);
+    sequencer.catchUp(log, deadline());
+    clockOffset = Duration.ofHours(25);
+    assertTrue(sequencer.trim(log), "the first call fences the writers");
+    reload();
+    sequencer.catchUp(log, deadline());
+    delete("a");
+    beforeNextCommit(() -> new Sequencer(Instant::now).catchUp(log, deadline()));
+
+    sequencer.trim(log);
+
+    assertEquals(List.of("REMOVE"), events());
+  }
+
+  @Test
   void keepsUnarchivedRecords() {
     configure(log.settings().withRecovery(1, Instant.now()));
     put("a", 1);
