@@ -187,6 +187,10 @@ public final class ControlPlane implements AutoCloseable {
     return watcher;
   }
 
+  public ExpiryService expiry() {
+    return expiry;
+  }
+
   public ChangeLogs changeLogs() {
     return changeLogs;
   }

@@ -22,11 +22,13 @@ import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,8 @@ public final class ExpiryService implements AutoCloseable {
    */
   private final ExecutorService workers =
       Executors.newCachedThreadPool(Threads.numberedFactory("stillpoint-ttl-write"));
+
+  private final ParallelBatches batches = new ParallelBatches(workers);
 
   /** Starts the service without accessing a database. */
   public ExpiryService(
@@ -85,6 +89,15 @@ public final class ExpiryService implements AutoCloseable {
         .toList();
   }
 
+  /**
+   * Returns, for each table with TTL, how long an item may have been waiting for its deletion. Does
+   * not block.
+   */
+  public Map<TableDefinition, Duration> lags() {
+    return poller.status().stream()
+        .collect(Collectors.toMap(TablePoller.Status::table, status -> status.task().sweep.lag()));
+  }
+
   @Override
   public void close() {
     monitor.removeSource(jobs);
@@ -93,7 +106,7 @@ public final class ExpiryService implements AutoCloseable {
   }
 
   private final class Task implements TablePoller.Task {
-    private ExpirySweep sweep;
+    private volatile ExpirySweep sweep;
 
     /** Null while the sweep has nothing to do. */
     private volatile @Nullable LocalJob job;
@@ -104,7 +117,10 @@ public final class ExpiryService implements AutoCloseable {
 
     private ExpirySweep newSweep(ExpiryTarget target) {
       return new ExpirySweep(
-          access, writer, backends.batchSizers(), target, backends.clock(), clockCheck);
+          target,
+          new ExpiredItems(access, writer, backends.batchSizers(), target, clockCheck),
+          batches,
+          backends.clock());
     }
 
     @Override
@@ -152,6 +168,9 @@ public final class ExpiryService implements AutoCloseable {
       try {
         long start = backends.clock().nanoTime();
         NextRun next = sweep.step(table, idle, shown);
+        if (sweep.isBehind()) {
+          return next;
+        }
         Duration work = Duration.ofNanos(backends.clock().nanoTime() - start);
         Duration rest = backends.budget().restAfter(work, List.of(table.instance()));
         return new NextRun(next.whileWritten().plus(rest), next.whileIdle());

@@ -22,6 +22,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -217,6 +218,65 @@ class ExpiryTest {
     for (int space : List.of(Spaces.ITEMS, SwapServer.INDEX, EXPIRY_INDEX)) {
       assertEquals(29, server.dump("right", TABLE, space).size(), "[DDB-6/swap] space " + space);
     }
+  }
+
+  @Test
+  @Tag("NET-2")
+  void deletesSeveralBatchesAtOnceWhenBehind() throws Exception {
+    CountDownLatch calls = new CountDownLatch(3);
+    interceptLeft(
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("range")
+              && ((RangeRequest) arguments[0]).space() == EXPIRY_INDEX
+              && calls.getCount() < 3) {
+            // After the first deletion, no read returns until two have begun.
+            calls.countDown();
+            calls.await();
+          } else if (method.getName().equals("commit") && isExpiry((Batch) arguments[0])) {
+            calls.countDown();
+          }
+          return forwardToLeft(method, arguments);
+        });
+    server.create(TABLE);
+    IntStream.range(0, 800).forEach(key -> put(key, 3600));
+    setTtl(true);
+
+    server.clock.advance(Duration.ofHours(2));
+
+    assertTrue(calls.await(1, TimeUnit.MINUTES), "the batches ran one after another");
+    await("all items have expired", () -> server.dump("left", TABLE, Spaces.ITEMS).isEmpty());
+  }
+
+  @Test
+  @Tag("NET-2")
+  void reportsLagUntilDeletionsSucceed() {
+    AtomicBoolean failing = new AtomicBoolean(true);
+    interceptLeft(
+        (proxy, method, arguments) ->
+            failing.get() && method.getName().equals("commit") && isExpiry((Batch) arguments[0])
+                ? CompletableFuture.completedFuture(new CommitOutcome.Transient("injected"))
+                : forwardToLeft(method, arguments));
+    server.create(TABLE);
+    setTtl(true);
+    put(1, 3600);
+    server.clock.advanceUntil(
+        "the table has a sweep", () -> !server.control.expiry().lags().isEmpty());
+
+    server.clock.advance(Duration.ofHours(3));
+    server.clock.advanceUntil("the lag shows", () -> lag().toHours() > 0);
+    failing.set(false);
+
+    server.clock.advanceUntil("the lag has gone", () -> lag().toHours() == 0);
+    awaitExpired(1);
+  }
+
+  private static boolean isExpiry(Batch batch) {
+    return batch.changes().stream()
+        .anyMatch(each -> each.space() == EXPIRY_INDEX && each.kind() == Change.Kind.DELETE);
+  }
+
+  private Duration lag() {
+    return server.control.expiry().lags().values().stream().reduce(Duration.ZERO, Duration::plus);
   }
 
   @Test

@@ -1,0 +1,52 @@
+package io.stillpoint.engine.table.ttl;
+
+import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.engine.time.EngineClock;
+import java.time.Duration;
+
+/**
+ * Decides which recent expiry times a pass reads. A pass overlaps the previous one, because a
+ * client can write an item that has just expired. While items keep expiring, the overlap is full of
+ * deleted entries, so most passes then shorten it. Not thread-safe.
+ */
+final class RecentTimes {
+  private static final long OVERLAP_SECONDS = 60;
+  private static final long SHORT_OVERLAP_SECONDS = 2;
+  private static final Duration FULL_OVERLAP_INTERVAL = Duration.ofSeconds(5);
+
+  private final EngineClock clock;
+  private long fullFrom;
+  private long shortFrom;
+  private Countdown fullDue;
+
+  RecentTimes(EngineClock clock) {
+    this.clock = clock;
+    fullFrom = clock.instant().minus(Duration.ofHours(1)).getEpochSecond();
+    fullDue = clock.after(Duration.ZERO);
+  }
+
+  /** Returns the epoch second at which the history ends and the recent times begin. */
+  long start(long now) {
+    // The clock may have been set back.
+    return Math.min(fullFrom, now - OVERLAP_SECONDS);
+  }
+
+  /** Returns the times for a pass that begins now. */
+  TimeSpan beginPass(long now) {
+    long from = Math.min(shortFrom, now - SHORT_OVERLAP_SECONDS);
+    if (fullDue.hasPassed()) {
+      from = start(now);
+      fullFrom = now - OVERLAP_SECONDS;
+      fullDue = clock.after(FULL_OVERLAP_INTERVAL);
+    }
+    shortFrom = now - SHORT_OVERLAP_SECONDS;
+    return new TimeSpan(from, now + 1);
+  }
+
+  void endPass(SpanScan scan) {
+    fullFrom = Math.min(fullFrom, scan.oldestUndeleted());
+    if (scan.deleted() == 0 || scan.hasFailed()) {
+      fullDue = clock.after(Duration.ZERO);
+    }
+  }
+}
