@@ -276,19 +276,24 @@ public final class StreamReader {
    * @param memory an empty reservation, which grows to cover the chunks and the page
    */
   public Records read(ShardIterator from, int limit, MemoryBudget.Reservation memory) {
+    return read(from, Math.min(limit, ENOUGH_RECORDS), limit, memory);
+  }
+
+  /** Reads the log until the page has {@code wanted} records. */
+  private Records read(ShardIterator from, int wanted, int limit, MemoryBudget.Reservation memory) {
     if (from.issued().plus(ShardIterator.LIFETIME).isBefore(now)) {
       throw new ServiceException(
           ErrorType.EXPIRED_ITERATOR,
           "Iterator expired. The iterator was created at " + from.issued());
     }
-    Records page = readSequenced(from, limit, memory);
+    Records page = readSequenced(from, wanted, limit, memory);
     if (!hasEnough(page.records(), limit) && endsAtOutbox(page)) {
       tryToCatchUp();
-      page = readSequenced(from, limit, memory);
+      page = readSequenced(from, wanted, limit, memory);
     }
     if (page.records().isEmpty() && endsAtOutbox(page)) {
       requireCaughtUp();
-      page = readSequenced(from, limit, memory);
+      page = readSequenced(from, wanted, limit, memory);
     }
     return page;
   }
@@ -305,7 +310,8 @@ public final class StreamReader {
     return !caughtUp && next != null && Chunk.numberAt(next.position()) >= endChunk();
   }
 
-  private Records readSequenced(ShardIterator from, int limit, MemoryBudget.Reservation memory) {
+  private Records readSequenced(
+      ShardIterator from, int wanted, int limit, MemoryBudget.Reservation memory) {
     Shard shard = new Shard(stream, from.shard());
     Bookmark next = resume(shard, from);
     if (!isBeforeEnd(next) && !isEnd(next)) {
@@ -315,7 +321,7 @@ public final class StreamReader {
     long bytes = 0;
     long bytesPerRead = limit > ENOUGH_RECORDS ? MAX_PAGE_BYTES : MAX_PAGE_BYTES / 2;
     for (int reads = 0;
-        reads < MAX_READS && isBeforeEnd(next) && !hasEnough(records, limit);
+        reads < MAX_READS && isBeforeEnd(next) && records.size() < wanted;
         reads++) {
       if (memory.bytes() == 0) {
         // The size of a chunk is unknown until it has been read, and one image can have this much.
@@ -342,9 +348,9 @@ public final class StreamReader {
     return page(shard, records, next);
   }
 
-  /** Reads at a place, which unlike an iterator does not expire. */
+  /** Reads at a place, which unlike an iterator does not expire, and tries to fill the page. */
   public Records read(int shard, Bookmark from, int limit, MemoryBudget.Reservation memory) {
-    return read(iteratorAt(new Shard(stream, shard), from), limit, memory);
+    return read(iteratorAt(new Shard(stream, shard), from), limit, limit, memory);
   }
 
   /** Returns the instance that holds the stream. */
