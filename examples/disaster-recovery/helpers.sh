@@ -38,7 +38,7 @@ add_postgres() {
 }
 
 start() {
-  "$root/bin/stillpoint" --data "$work/$1" --port 0 --admin-port 0 >"$work/$1.out" 2>&1 &
+  "$root/bin/stillpoint" --data "$work/$1" --port 0 --admin-port 0 --warm-up 0 >"$work/$1.out" 2>&1 &
   pids[$1]=$!
   await grep -q '^  endpoint ' "$work/$1.out"
   grep '^  endpoint ' "$work/$1.out" | grep -o 'http://[0-9.:]*' >"$work/$1.url"

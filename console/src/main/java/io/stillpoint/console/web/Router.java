@@ -44,13 +44,6 @@ final class Router implements AdminServer.Handler {
       boolean mayEdit,
       String dataFolder) {}
 
-  record HealthReport(Status status, List<CheckResult> checks) {
-    enum Status {
-      UP,
-      DOWN
-    }
-  }
-
   Router(
       MonitoringApi monitoring,
       StatusApi status,
@@ -148,9 +141,7 @@ final class Router implements AdminServer.Handler {
               ? results.stream().map(CheckResult::withoutDetail).toList()
               : List.of();
     }
-    exchange.sendJson(
-        up ? 200 : 503,
-        new HealthReport(up ? HealthReport.Status.UP : HealthReport.Status.DOWN, results));
+    exchange.sendJsonText(up ? 200 : 503, new HealthReport(up, results).toJson());
   }
 
   private void sendMetrics(WebExchange exchange) throws IOException {

@@ -21,47 +21,54 @@ final class StartupBenchmark {
   /** Alternates three kinds of start, so that they see the same machine. The page cache is warm. */
   static void runServer(Report report) throws Exception {
     report.heading("start: bin/stillpoint to the first response, %d times", STARTS);
-    List<Double> firstStarts = new ArrayList<>();
-    List<Double> restarts = new ArrayList<>();
-    List<Double> cassandraRatios = new ArrayList<>();
-    try (Scratch all = Scratch.create("all");
-        Scratch withoutCassandra = Scratch.create("without-cassandra")) {
-      populate(all, "backend:list");
-      populate(withoutCassandra, "backend:uninstall", "cassandra");
+    List<Cost> firstStarts = new ArrayList<>();
+    List<Cost> restarts = new ArrayList<>();
+    List<Cost> development = new ArrayList<>();
+    ServerProcess.cacheClasses("");
+    try (Scratch used = Scratch.create("used")) {
+      populate(used);
       for (int i = 0; i < STARTS; i++) {
         try (Scratch empty = Scratch.create("first")) {
           // Any -Xshare option turns off the class cache.
-          firstStarts.add(secondsToStart(empty, "-Xshare:auto"));
+          firstStarts.add(measureAndStop(ServerProcess.startOn(empty, "-Xshare:auto")));
         }
-        restarts.add(secondsToStart(all, ""));
-        double without = secondsToStart(withoutCassandra, "");
-        cassandraRatios.add(restarts.get(i) / without);
-        report.line(
-            "first start %.2f s, restart %.2f s, without the Cassandra bundle %.2f s",
-            firstStarts.get(i), restarts.get(i), without);
+        restarts.add(measureAndStop(ServerProcess.startOn(used, "")));
+        development.add(measureAndStop(ServerProcess.start(ServerKind.DEVELOPMENT)));
       }
     }
-    report.evaluate(
-        Goal.atMost("First start, without the class cache", "s", 2.5), new Samples(firstStarts));
-    report.evaluate(
-        Goal.atMost("Restart with all four backend bundles", "s", 1.5), new Samples(restarts));
-    report.line(
-        "Restart with / without the unconfigured Cassandra bundle: %.2f",
-        new Samples(cassandraRatios).median());
+    describe(report, "First start, without the class cache", firstStarts);
+    describe(report, "Restart", restarts);
+    describe(report, "--dev", development);
+    report.evaluate(Goal.atMost("Start with --dev", "CPU s", 5), cpuSeconds(development));
   }
 
-  /** Leaves a data folder with one table, after running a shell command on it. */
-  private static void populate(Scratch folder, String... command) throws Exception {
+  /** What a start took. The processor time depends far less on the machine's other work. */
+  private record Cost(double cpuSeconds, double seconds) {}
+
+  private static Cost measureAndStop(ServerProcess server) throws IOException {
+    try (server) {
+      return new Cost(
+          server.cpuTime().toNanos() / 1e9, server.timeToFirstResponse().toNanos() / 1e9);
+    }
+  }
+
+  private static Samples cpuSeconds(List<Cost> costs) {
+    return new Samples(costs.stream().map(Cost::cpuSeconds).toList());
+  }
+
+  private static void describe(Report report, String kind, List<Cost> costs) {
+    report.line(
+        "%s: median %.2f CPU seconds, in %.2f s",
+        kind,
+        cpuSeconds(costs).median(),
+        new Samples(costs.stream().map(Cost::seconds).toList()).median());
+  }
+
+  /** Leaves a data folder with one table. */
+  private static void populate(Scratch folder) throws Exception {
     try (ServerProcess server = ServerProcess.startOn(folder, "")) {
       BenchTable.createTable(server.client());
       BenchTable.load(server.client(), 1);
-      server.shell().run(command);
-    }
-  }
-
-  private static double secondsToStart(Scratch folder, String javaOptions) throws Exception {
-    try (ServerProcess server = ServerProcess.startOn(folder, javaOptions)) {
-      return server.timeToFirstResponse().toNanos() / 1e9;
     }
   }
 

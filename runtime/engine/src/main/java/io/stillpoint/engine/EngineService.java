@@ -53,7 +53,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
   private static final Logger LOG = LoggerFactory.getLogger(EngineService.class);
 
   /** The time allowed for a call. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration PRUNE_INTERVAL = Duration.ofSeconds(1);
   private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);

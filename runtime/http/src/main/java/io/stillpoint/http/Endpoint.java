@@ -1,6 +1,7 @@
 package io.stillpoint.http;
 
 import java.net.URI;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -49,6 +50,14 @@ public interface Endpoint extends Supplier<Map<String, Object>> {
 
   /** Returns the listener's URL, or empty if it is not listening. Thread-safe and non-blocking. */
   Optional<URI> address();
+
+  /**
+   * Exercises the request paths while other servers serve the clients (NET-5), and returns at once
+   * if none does. The launcher calls this once, by reflection.
+   *
+   * @param limit for how long to send requests; cleaning up can take some seconds more
+   */
+  void warmUp(Duration limit) throws InterruptedException;
 
   /**
    * Returns the listener's load and certificates, as {@code ListenerStatus.toMap} encodes them, or

@@ -21,6 +21,7 @@ final class EnvironmentOptions {
           "admin-host",
           "log-format",
           "start-timeout",
+          "warm-up",
           "drain",
           "seed");
 

@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
  * @param pin the jar of a backend to pin before the start
  * @param port the endpoint port; 0 selects a free one
  * @param startTimeout how long the server may take to become ready; empty for no limit
+ * @param warmUp the longest warm-up; zero for none
  * @param drain the value of {@code --drain}; see {@link DrainTime}
  * @param command the shell command for {@link Verb#EXEC}; otherwise empty
  */
@@ -40,6 +41,7 @@ record Invocation(
     Optional<String> host,
     Optional<String> corsOrigins,
     Optional<Duration> startTimeout,
+    Duration warmUp,
     Optional<Duration> drain,
     MonitoringOptions monitoring,
     DeploymentOptions deployment,
@@ -100,6 +102,7 @@ record Invocation(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Duration.ZERO,
         Optional.empty(),
         MonitoringOptions.NONE,
         DeploymentOptions.NONE,

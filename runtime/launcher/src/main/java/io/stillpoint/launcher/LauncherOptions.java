@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -58,6 +59,8 @@ final class LauncherOptions {
   static final String DEFAULT_PROGRAM = "bin/stillpoint";
   private static final int MAX_PORT = 65_535;
   private static final int MAX_DRAIN_SECONDS = 3600;
+  private static final int DEFAULT_WARM_UP_SECONDS = 20;
+  private static final int MAX_WARM_UP_SECONDS = 3600;
 
   @Option(
       names = "--data",
@@ -153,6 +156,15 @@ final class LauncherOptions {
   @Nullable Integer startTimeout;
 
   @Option(
+      names = "--warm-up",
+      paramLabel = "N",
+      description =
+          "Warm up for N seconds if other servers are serving (default: "
+              + DEFAULT_WARM_UP_SECONDS
+              + ").")
+  @Nullable Integer warmUp;
+
+  @Option(
       names = "--drain",
       paramLabel = "N",
       description = "Serve N seconds after SIGTERM (default: 5 with --database or --host).")
@@ -216,6 +228,7 @@ final class LauncherOptions {
         Optional.ofNullable(options.startTimeout)
             .filter(seconds -> seconds > 0)
             .map(Duration::ofSeconds),
+        Duration.ofSeconds(Objects.requireNonNullElse(options.warmUp, DEFAULT_WARM_UP_SECONDS)),
         Optional.ofNullable(options.drain).map(Duration::ofSeconds),
         options.monitoring(),
         DeploymentOptions.parse(options.database, options.databasePassword, options.masterKey),
@@ -246,6 +259,10 @@ final class LauncherOptions {
     checkDevelopment(name.equals("start"));
     if (startTimeout != null && (!name.equals("start") || startTimeout < 0)) {
       throw usage("--start-timeout applies only to start, and takes a number of seconds.");
+    }
+    if (warmUp != null && (!name.equals("start") || warmUp < 0 || warmUp > MAX_WARM_UP_SECONDS)) {
+      throw usage(
+          "--warm-up applies only to start, and takes 0 to " + MAX_WARM_UP_SECONDS + " seconds.");
     }
     if (drain != null && (!name.equals("start") || drain < 0 || drain > MAX_DRAIN_SECONDS)) {
       throw usage(

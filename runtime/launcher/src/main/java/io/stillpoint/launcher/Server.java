@@ -10,6 +10,7 @@ import io.stillpoint.launcher.framework.Readiness;
 import io.stillpoint.launcher.framework.ServerFramework;
 import io.stillpoint.launcher.framework.StartupPlugins;
 import io.stillpoint.launcher.framework.StartupProgress;
+import io.stillpoint.launcher.framework.WarmUpClient;
 import io.stillpoint.launcher.log.ServerLog;
 import io.stillpoint.launcher.log.Terminal;
 import io.stillpoint.plugins.Owner;
@@ -81,6 +82,12 @@ final class Server {
         StartupProgress progress = new StartupProgress(invocation.startTimeout(), terminal::warn);
         framework.start(progress);
         String address = Readiness.await(framework.context(), home, progress);
+        framework.startDeferredConsole(progress);
+        new WarmUpClient(framework.context()).run(invocation.warmUp(), progress);
+        if (framework.isStopping()) {
+          throw new LaunchException(ExitStatus.FAILED, "stopped before it was ready");
+        }
+        progress.finish();
         new Drain(DrainTime.of(invocation), framework.context(), folder, terminal).install();
         terminal.info(
             Banner.text(

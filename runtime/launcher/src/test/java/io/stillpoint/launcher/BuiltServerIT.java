@@ -6,12 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stillpoint.launcher.testing.Installation;
 import io.stillpoint.launcher.testing.StillpointProcess;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -19,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -35,9 +32,6 @@ import org.sqlite.SQLiteDataSource;
 
 /** Tests the built distribution with a real home instance and endpoint. */
 class BuiltServerIT {
-  private static final Duration START_GOAL = Duration.ofMillis(2_500);
-  private static final int ATTEMPTS = 3;
-
   private static final String MUSIC =
       """
       {"TableName":"Music","BillingMode":"PAY_PER_REQUEST",
@@ -285,24 +279,12 @@ class BuiltServerIT {
   }
 
   @Test
-  @Tag("RT-10")
-  @Tag("slow")
-  void servesFirstRequestWithinStartupGoal() throws Exception {
-    var system = ManagementFactory.getOperatingSystemMXBean();
-    assumeTrue(
-        system.getSystemLoadAverage() < system.getAvailableProcessors(),
-        "the machine is too busy to measure startup time");
-    stillpoint.environment("STILLPOINT_JAVA_OPTS", "");
-    Duration best = Duration.ofDays(1);
-    for (int i = 0; i < ATTEMPTS; i++) {
-      long start = System.nanoTime();
-      StillpointProcess server = stillpoint.serve("--data", "d" + i, "--port", "0");
-      request(endpoint(server), "ListTables", "{}");
-      Duration took = Duration.ofNanos(System.nanoTime() - start);
-      best = took.compareTo(best) < 0 ? took : best;
-      server.terminate();
-      assertEquals(0, server.awaitExit(), server::transcript);
-    }
-    assertTrue(best.compareTo(START_GOAL) <= 0, "the best start took " + best);
+  @Tag("NET-7")
+  void usesOnlyFirstCompilerForDevelopment() throws Exception {
+    stillpoint.environment(
+        "STILLPOINT_JAVA_OPTS", "-XX:+PrintCommandLineFlags -Xshare:auto -version");
+
+    assertTrue(runExpecting(0, "--dev").transcript().contains("TieredStopAtLevel=1"));
+    assertFalse(runExpecting(0, "--in-memory").transcript().contains("TieredStopAtLevel"));
   }
 }

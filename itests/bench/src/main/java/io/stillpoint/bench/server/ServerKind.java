@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The servers under comparison, each unmodified and with on-disk storage. */
+/** The servers under comparison, each unmodified and, unless noted, with on-disk storage. */
 public enum ServerKind {
   STILLPOINT("stillpoint") {
     @Override
@@ -18,6 +18,13 @@ public enum ServerKind {
           dataFolder(folder).toString(),
           "--port",
           Integer.toString(port));
+    }
+  },
+  /** Stillpoint with {@code --dev}, which keeps its tables in memory. */
+  DEVELOPMENT("development") {
+    @Override
+    List<String> command(Path build, Path folder, int port) {
+      return List.of(launcherScript(build), "--dev", "--port", Integer.toString(port));
     }
   },
   DYNOXIDE("dynoxide") {

@@ -95,6 +95,22 @@ class DevelopmentIT {
   }
 
   @Test
+  @Tag("NET-7")
+  void startsConsoleAfterEndpointButBeforeBanner() throws Exception {
+    try (ServerProcess server = ServerProcess.startWith("--dev")) {
+      server.command("dev:reset");
+
+      Path file = server.data().resolve("log/stillpoint.log");
+      Workloads.await("the log", () -> Files.readString(file).contains("The admin listener is at"));
+      String log = Files.readString(file);
+      assertContains(
+          "The DynamoDB API listens", log.substring(0, log.indexOf("The admin listener is at")));
+      server.command("server:stop");
+      assertEquals(0, server.stop());
+    }
+  }
+
+  @Test
   @Tag("DEV-2")
   void editsItemsAndResetsToSeed() throws Exception {
     try (ServerProcess server = ServerProcess.startWith("--dev", "--seed", seed.toString());

@@ -118,6 +118,15 @@ public final class ServerProcess implements AutoCloseable {
     return server;
   }
 
+  /** Starts a server, and waits for a line of its output in place of the banner. */
+  static ServerProcess startUntil(
+      Path data, Map<String, String> environment, Predicate<String> line) throws Exception {
+    ServerProcess server = new ServerProcess(data, freePort(), List.of(), environment);
+    server.awaited = line;
+    server.start();
+    return server;
+  }
+
   /** Returns a port that stays free while a server is starting or stopped. */
   public static int freePort() throws IOException {
     return Ports.free();
@@ -155,6 +164,7 @@ public final class ServerProcess implements AutoCloseable {
             "-Xms112m -Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "
                 + System.getProperty("stillpoint.agent", ""));
     builder.environment().put("STILLPOINT_DRAIN", "0");
+    builder.environment().put("STILLPOINT_WARM_UP", "0");
     builder.environment().putAll(environment);
     Process started = builder.start();
     process = started;

@@ -1,9 +1,12 @@
 package io.stillpoint.engine.access;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.deployment.masterkey.MasterKey;
+import io.stillpoint.engine.request.Grant;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.time.Instant;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,13 @@ public final class Credential {
   Credential(StoredKey key, String secret) {
     this.key = key;
     this.secret = secret;
+  }
+
+  /** Creates a key with a random secret, which is stored nowhere. */
+  public static Credential temporary(String account, Grant grant) {
+    return new Credential(
+        new StoredKey("TEMPORARY", account, grant, Instant.EPOCH, Bytes.EMPTY, 0),
+        MasterKey.random(KeyRing.SECRET_BYTES).hex());
   }
 
   public StoredKey key() {
@@ -58,6 +68,15 @@ public final class Credential {
       return valid;
     } catch (GeneralSecurityException | CloneNotSupportedException e) {
       throw new IllegalStateException("This Java runtime lacks a cloneable " + HMAC, e);
+    }
+  }
+
+  /** Returns the signature that {@link #verify} accepts. */
+  public String sign(String scope, String stringToSign) {
+    try {
+      return Bytes.wrap(derive(scope).prototype().doFinal(utf8(stringToSign))).hex();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("This Java runtime lacks " + HMAC, e);
     }
   }
 

@@ -61,7 +61,7 @@ public final class KeyRing {
   /** These give the 20 and 40 characters of an AWS key ID and secret. */
   private static final int ID_BYTES = 9;
 
-  private static final int SECRET_BYTES = 20;
+  static final int SECRET_BYTES = 20;
 
   /**
    * The result of one refresh. Keys are identified by their IDs.

@@ -84,12 +84,7 @@ public final class BackendServices {
   public void addStorage(StorageEngine storage, Map<String, ?> properties) {
     add(
         storage,
-        declared ->
-            new GuardedStorage(
-                storage,
-                declared.scanOrder(),
-                monitor(declared.name()),
-                declared.nonBlocking() ? Runnable::run : handoffPool),
+        declared -> guard(storage, declared),
         properties,
         "StorageEngine",
         InstanceServices::storage,
@@ -99,6 +94,26 @@ public final class BackendServices {
             genericStores.attach(added);
           }
         });
+  }
+
+  /**
+   * Registers a storage service that another directory has leased. Its calls get their own bulkhead
+   * and counters here, and it has no metadata store. Close this directory before the lease.
+   */
+  public void borrowStorage(Lease<StorageEngine> lease) {
+    InstanceProperties declared = lease.properties();
+    StorageEngine storage = lease.unguarded();
+    findOrCreate(declared)
+        .storage()
+        .add(new Registration<>(storage, guard(storage, declared), declared, null, true));
+  }
+
+  private StorageEngine guard(StorageEngine storage, InstanceProperties declared) {
+    return new GuardedStorage(
+        storage,
+        declared.scanOrder(),
+        monitor(declared.name()),
+        declared.nonBlocking() ? Runnable::run : handoffPool);
   }
 
   public void updateStorage(StorageEngine storage, Map<String, ?> properties) {
@@ -259,11 +274,7 @@ public final class BackendServices {
     if (excluded.containsKey(declared.bundleId())) {
       return;
     }
-    // Names are never removed: the bulkhead must survive service replacement.
-    InstanceServices services =
-        instances.computeIfAbsent(
-            declared.name(),
-            name -> new InstanceServices(new Bulkhead(name, declared.concurrency())));
+    InstanceServices services = findOrCreate(declared);
     String rejection = contractMismatch(declared);
     if (rejection != null) {
       LOG.error("{}", rejection);
@@ -276,6 +287,12 @@ public final class BackendServices {
     candidates.apply(services).add(registration);
     services.updateBulkheadLimit();
     notifyListeners(declared.name());
+  }
+
+  private InstanceServices findOrCreate(InstanceProperties declared) {
+    // Names are never removed: the bulkhead must survive service replacement.
+    return instances.computeIfAbsent(
+        declared.name(), name -> new InstanceServices(new Bulkhead(name, declared.concurrency())));
   }
 
   private <S> void update(

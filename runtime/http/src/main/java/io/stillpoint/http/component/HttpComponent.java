@@ -2,19 +2,24 @@ package io.stillpoint.http.component;
 
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.SignaturePolicy;
+import io.stillpoint.engine.request.WarmUp;
 import io.stillpoint.http.Endpoint;
 import io.stillpoint.http.config.Settings;
 import io.stillpoint.http.server.BindException;
 import io.stillpoint.http.server.HttpServer;
 import io.stillpoint.http.server.Phase;
+import io.stillpoint.http.server.WarmUpRun;
 import io.stillpoint.server.config.ConfigurationTracker;
 import io.stillpoint.server.config.Development;
 import io.stillpoint.server.config.Lifecycle;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Dictionary;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -45,6 +50,7 @@ import org.slf4j.LoggerFactory;
     service = {})
 public final class HttpComponent {
   private static final Logger LOG = LoggerFactory.getLogger(HttpComponent.class);
+  private static final int WARM_UP_STOP_SECONDS = 3;
 
   private final BundleContext context;
   private final ServiceRegistration<Endpoint> registration;
@@ -71,6 +77,12 @@ public final class HttpComponent {
       policy = ReferencePolicy.DYNAMIC,
       policyOption = ReferencePolicyOption.GREEDY)
   private volatile @Nullable RequestHandler handler;
+
+  @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+  private volatile WarmUp.@Nullable Source warmUps;
+
+  /** Lets a warm-up delete its items before the engine stops. */
+  private volatile CompletableFuture<Void> warmedUp = CompletableFuture.completedFuture(null);
 
   @Activate
   public HttpComponent(BundleContext context, Map<String, Object> configuration) {
@@ -131,6 +143,7 @@ public final class HttpComponent {
     if (running != null) {
       running.close();
     }
+    warmedUp.completeOnTimeout(null, WARM_UP_STOP_SECONDS, TimeUnit.SECONDS).join();
   }
 
   private void configure(Map<String, Object> configuration) {
@@ -267,6 +280,25 @@ public final class HttpComponent {
     @Override
     public Optional<URI> address() {
       return Optional.ofNullable(server).map(HttpServer::address);
+    }
+
+    @Override
+    public void warmUp(Duration limit) throws InterruptedException {
+      long end = System.nanoTime() + limit.toNanos();
+      HttpServer running = server;
+      WarmUp.Source source = warmUps;
+      if (running == null || source == null) {
+        return;
+      }
+      warmedUp = new CompletableFuture<>();
+      try (WarmUp warmUp = source.begin().orElse(null)) {
+        if (warmUp != null) {
+          WarmUpRun.run(
+              warmUp, running.settings(), () -> server != null && System.nanoTime() - end < 0);
+        }
+      } finally {
+        warmedUp.complete(null);
+      }
     }
 
     @Override

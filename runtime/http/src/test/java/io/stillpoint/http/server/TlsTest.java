@@ -1,9 +1,14 @@
 package io.stillpoint.http.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.request.RequestHandler;
+import io.stillpoint.engine.request.Response;
+import io.stillpoint.engine.request.WarmUp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +17,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
@@ -178,5 +185,51 @@ class TlsTest extends ServerTest {
       server().close();
       assertEquals(-1, idle.socket().getInputStream().read());
     }
+  }
+
+  @Test
+  @Tag("NET-5")
+  void warmsUpWithCertificateOfAnotherName() throws Exception {
+    CountingWarmUp warmUp = new CountingWarmUp(new AtomicInteger());
+
+    WarmUpRun.run(warmUp, settings(install("EC", "EC")), () -> true);
+
+    assertFalse(warmUp.mayContinue(), "the client gave up");
+  }
+
+  /** Ends after ten requests, which take several connections. */
+  private record CountingWarmUp(AtomicInteger requests) implements WarmUp {
+    @Override
+    public RequestHandler handler() {
+      return (request, reply) -> {
+        requests.incrementAndGet();
+        reply.accept(new Response(200, request.body()));
+      };
+    }
+
+    @Override
+    public List<Script> scripts() {
+      Sample sample = new Sample("GetItem", Bytes.utf8("{}"));
+      return List.of(new Script(List.of(sample), sample));
+    }
+
+    @Override
+    public Map<String, String> sign(String host, Sample sample) {
+      return Map.of(
+          "host",
+          host,
+          "content-type",
+          "application/x-amz-json-1.0",
+          "x-amz-target",
+          "DynamoDB_20120810." + sample.operation());
+    }
+
+    @Override
+    public boolean mayContinue() {
+      return requests.get() < 10;
+    }
+
+    @Override
+    public void close() {}
   }
 }

@@ -1,6 +1,7 @@
 package io.stillpoint.launcher.framework;
 
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
 final class FrameworkMonitor implements SynchronousBundleListener {
   private static final Logger LOG = LoggerFactory.getLogger(FrameworkMonitor.class);
 
-  private final CountDownLatch started = new CountDownLatch(1);
+  private final Semaphore started = new Semaphore(0);
   private final CountDownLatch stopping = new CountDownLatch(1);
   private volatile @Nullable Start latest;
 
@@ -31,18 +32,18 @@ final class FrameworkMonitor implements SynchronousBundleListener {
         && event.getBundle().getBundleId() == Constants.SYSTEM_BUNDLE_ID) {
       stopping.countDown();
       // A stopping framework never reports that it reached its start level.
-      started.countDown();
+      started.release();
     }
   }
 
-  /** Records that the framework has reached its final start level. */
+  /** Records that the framework has reached the requested start level. */
   void markStarted() {
-    started.countDown();
+    started.release();
   }
 
-  /** Waits until startup completes or shutdown begins. Returns false on timeout. */
+  /** Waits until that level is reached or shutdown begins. Returns false on timeout. */
   boolean awaitStart(long nanos) throws InterruptedException {
-    return started.await(nanos, TimeUnit.NANOSECONDS);
+    return isStopping() || started.tryAcquire(nanos, TimeUnit.NANOSECONDS);
   }
 
   boolean isStopping() {

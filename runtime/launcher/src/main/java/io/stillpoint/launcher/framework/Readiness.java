@@ -43,7 +43,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
 
   private static final String SIGNATURE_POLICY = "io.stillpoint.engine.request.SignaturePolicy";
   private static final String STORAGE_ENGINE = "io.stillpoint.api.storage.StorageEngine";
-  private static final String ENDPOINT = "io.stillpoint.http.Endpoint";
+  static final String ENDPOINT = "io.stillpoint.http.Endpoint";
   private static final String REQUEST_HANDLER = "io.stillpoint.engine.request.RequestHandler";
   private static final String SERVING_INSTANCES = "io.stillpoint.engine.admin.ServingInstances";
 
@@ -177,7 +177,6 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
         seed = null;
       }
       if (storage.ready() && engine.ready() && endpoint.ready()) {
-        progress.finish();
         return endpoint.text();
       }
       // Report the first that is missing, because the later ones may only be waiting for it.

@@ -7,6 +7,7 @@ import io.stillpoint.launcher.log.FrameworkLog;
 import io.stillpoint.launcher.log.OsgiLog;
 import io.stillpoint.plugins.jar.BundleFile;
 import io.stillpoint.plugins.jar.StartupBundles;
+import io.stillpoint.server.config.Development;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ServerFramework {
   private static final Logger LOG = LoggerFactory.getLogger(ServerFramework.class);
+  private static final String CONSOLE = "io.stillpoint.console";
 
   private final Framework framework;
   private final StartupSettings startupSettings;
@@ -159,13 +161,32 @@ public final class ServerFramework {
         install(context, file);
       }
       framework.start();
-      // The framework starts the bundles sequentially on its own thread.
-      framework
-          .adapt(FrameworkStartLevel.class)
-          .setStartLevel(startLevel, event -> monitor.markStarted());
     } catch (BundleException e) {
       throw failed(oneLine(e));
     }
+    raiseStartLevel(startLevel, progress);
+  }
+
+  /**
+   * Starts the console of a development server, which {@link #start} leaves out so that the
+   * endpoint answers sooner. Other servers need their shell and probes while they wait for a
+   * database.
+   */
+  public void startDeferredConsole(StartupProgress progress)
+      throws LaunchException, InterruptedException {
+    if (defersConsole()) {
+      raiseStartLevel(startLevel + 1, progress);
+    }
+  }
+
+  private boolean defersConsole() {
+    return Development.isEnabled(context()::getProperty);
+  }
+
+  private void raiseStartLevel(int level, StartupProgress progress)
+      throws LaunchException, InterruptedException {
+    // The framework starts the bundles sequentially on its own thread.
+    framework.adapt(FrameworkStartLevel.class).setStartLevel(level, event -> monitor.markStarted());
     try {
       while (!monitor.awaitStart(StartupProgress.POLL_INTERVAL.toNanos())) {
         progress.waitingFor(monitor.describeStart(), ExitStatus.FAILED);
@@ -177,14 +198,15 @@ public final class ServerFramework {
     }
     if (!isStopping()) {
       startupSettings.requireLoaded();
-      checkStarted();
+      checkStarted(level);
     }
   }
 
   /** Checks the bundle states directly, because error events arrive asynchronously. */
-  private void checkStarted() throws LaunchException {
+  private void checkStarted(int level) throws LaunchException {
     for (Bundle bundle : started) {
-      if ((bundle.getState() & (Bundle.INSTALLED | Bundle.RESOLVED)) != 0) {
+      if (bundle.adapt(BundleStartLevel.class).getStartLevel() <= level
+          && (bundle.getState() & (Bundle.INSTALLED | Bundle.RESOLVED)) != 0) {
         try {
           // Retry to obtain the exception.
           bundle.start(Bundle.START_TRANSIENT);
@@ -199,7 +221,10 @@ public final class ServerFramework {
   private void install(BundleContext context, BundleFile file) throws LaunchException {
     try {
       Bundle bundle = context.installBundle(file.jar().toUri().toString());
-      bundle.adapt(BundleStartLevel.class).setStartLevel(file.startLevel());
+      boolean deferred = defersConsole() && CONSOLE.equals(bundle.getSymbolicName());
+      bundle
+          .adapt(BundleStartLevel.class)
+          .setStartLevel(deferred ? startLevel + 1 : file.startLevel());
       // The plugins bundle starts added backends, so that one that hangs cannot block the shell.
       if (shipped.contains(file)
           && (bundle.adapt(BundleRevision.class).getTypes() & BundleRevision.TYPE_FRAGMENT) == 0) {

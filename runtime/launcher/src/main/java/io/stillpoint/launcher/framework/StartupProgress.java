@@ -68,15 +68,31 @@ public final class StartupProgress {
    * @throws NotReadyException if the limit has passed
    */
   void waitingFor(String missing, ExitStatus status) throws NotReadyException {
-    Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
-    if (limit.isPresent() && elapsed.compareTo(limit.get()) >= 0) {
+    if (limit.isPresent() && elapsed().compareTo(limit.get()) >= 0) {
       throw new NotReadyException(
           status, "not ready after " + limit.get().toSeconds() + " s: waiting for " + missing);
     }
+    show(missing);
+  }
+
+  /** Returns a time, or what remains of the limit if that is less. */
+  Duration shorten(Duration time) {
+    return limit
+        .map(all -> all.minus(elapsed()))
+        .filter(rest -> rest.compareTo(time) < 0)
+        .orElse(time);
+  }
+
+  private Duration elapsed() {
+    return Duration.ofNanos(System.nanoTime() - startNanos);
+  }
+
+  /** Records what is missing, without enforcing the limit. */
+  void show(String missing) {
     if (registration != null) {
       registration.setProperties(properties(missing));
     }
-    long seconds = elapsed.toSeconds();
+    long seconds = elapsed().toSeconds();
     long interval = missing.equals(reported) ? REPEAT_SECONDS : MIN_REPORT_SECONDS;
     if (seconds - reportedSeconds >= interval) {
       reported = missing;
@@ -92,7 +108,7 @@ public final class StartupProgress {
   }
 
   /** Records that the server is ready. */
-  void finish() {
+  public void finish() {
     if (registration != null) {
       registration.unregister();
     }

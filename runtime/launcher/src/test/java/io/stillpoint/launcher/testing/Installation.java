@@ -32,6 +32,7 @@ public final class Installation implements AutoCloseable {
     this.home = home;
     this.folder = folder;
     environment.put("STILLPOINT_JAVA_OPTS", FAST_START_OPTIONS);
+    environment.put("STILLPOINT_WARM_UP", "0");
   }
 
   public static Path distribution() throws IOException {

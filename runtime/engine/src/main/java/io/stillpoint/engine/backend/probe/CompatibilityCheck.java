@@ -3,7 +3,6 @@ package io.stillpoint.engine.backend.probe;
 import static io.stillpoint.engine.backend.probe.WrongAnswerException.require;
 
 import io.stillpoint.api.backend.ScanOrder;
-import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.NewTable;
@@ -234,11 +233,7 @@ public final class CompatibilityCheck {
 
   /** Returns the table as it is, if it exists. */
   private StoredTable create(String name) {
-    StoredTable table = storage.create(creation(name), deadline);
-    if (table.state() != TableState.LIVE) {
-      throw new TransientException("An earlier table of the check is still being deleted.");
-    }
-    return table;
+    return ProbeTables.requireLive(storage.create(creation(name), deadline));
   }
 
   private NewTable creation(String name) {

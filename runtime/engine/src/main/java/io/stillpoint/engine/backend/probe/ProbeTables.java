@@ -1,10 +1,14 @@
 package io.stillpoint.engine.backend.probe;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableState;
 import io.stillpoint.format.table.SystemTables;
 import java.time.Instant;
 import java.util.HashSet;
@@ -44,6 +48,26 @@ public final class ProbeTables {
    */
   static boolean isSealed(StoredTable table) {
     return !table.document().equals(DRAFT);
+  }
+
+  /**
+   * Returns the table in which servers test writes, and creates it if necessary. It has the fixed
+   * spaces and the first index space. Whoever writes to it must keep to partitions of their own.
+   * Blocks.
+   */
+  public static StoredTable openScratch(StorageEngine storage, Instant now, Deadline deadline) {
+    return requireLive(
+        storage
+            .describe(id(SCRATCH), deadline)
+            .orElseGet(
+                () -> storage.create(creation(SCRATCH, Set.of(ProbeData.INDEX), now), deadline)));
+  }
+
+  static StoredTable requireLive(StoredTable table) {
+    if (table.state() != TableState.LIVE) {
+      throw new TransientException("An earlier table of the check is still being deleted.");
+    }
+    return table;
   }
 
   static TableId id(String name) {

@@ -47,7 +47,12 @@ public final class SignatureAuthenticator implements Authenticator {
       return request.caller();
     }
     RequestSignature signature = SignatureParser.parse(envelope);
-    Credential credential = credentialFor(signature);
+    return verify(request, signature, credentialFor(signature));
+  }
+
+  /** Returns the holder of a key, or throws if that key has not signed the request. */
+  static Caller verify(Request request, RequestSignature signature, Credential credential) {
+    Envelope envelope = request.envelope();
     if (!credential.verify(
         signature.scope(),
         signature.value(),
