@@ -65,6 +65,7 @@ final class AdaptiveLimit {
   int running;
   private boolean applies;
   private boolean probing;
+  private boolean neighborsOvertake;
   private double limit = MIN;
   private int probeLimit = MIN;
   private int peakRunning;
@@ -145,6 +146,7 @@ final class AdaptiveLimit {
   private void endRound(Timings others, int neighbors, long now) {
     boolean latencyFell = own.typical() < QUEUE_EVIDENCE * latency;
     latency = own.typical();
+    neighborsOvertake = others.count > 0 && others.typical() < latency / 2;
     double load = (double) own.nanos / (now - roundStart);
     boolean probeIsDue = now - nextProbe >= 0;
     if (load < 1 || !applies) {
@@ -175,8 +177,8 @@ final class AdaptiveLimit {
 
   /** Returns whether neighbors wait in a long queue, whose end small steps would find too late. */
   private boolean isUrgent() {
-    return baseline == 0
-        && (latest > MAX_SLOWDOWN * fastest || latency < LONG_QUEUE_EVIDENCE * latencyBeforeProbe);
+    boolean sharedQueueGrew = !neighborsOvertake && latest > MAX_SLOWDOWN * fastest;
+    return baseline == 0 && (sharedQueueGrew || latency < LONG_QUEUE_EVIDENCE * latencyBeforeProbe);
   }
 
   private void endProbe(Timings others, long now) {
