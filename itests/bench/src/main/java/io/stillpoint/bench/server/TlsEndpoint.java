@@ -19,6 +19,7 @@ import javax.net.ssl.TrustManagerFactory;
 public record TlsEndpoint(URI uri, TrustManagerFactory trust) {
   /** Switches a running server to TLS, after which the given client no longer works. */
   public static TlsEndpoint enable(Path dataFolder, Client client) throws Exception {
+    Files.createDirectories(dataFolder.resolve("keys"));
     String create =
         "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout keys/tls.key -out keys/tls.crt";
     if (!succeeds(create, dataFolder)) {
