@@ -63,18 +63,23 @@ record StorageCosts(
 
   /** The puts replace items, so whatever the database gains is the change log. */
   void measurePuts(Path backupStore) throws Exception {
-    write(PUT_CLIENTS, table.puts(0), PUTS / 10);
+    measurePuts("a small change", table.smallChanges(), backupStore);
+    measurePuts("new content", table.puts(0), backupStore);
+  }
+
+  private void measurePuts(String change, Load.Request request, Path backupStore) throws Exception {
+    write(PUT_CLIENTS, request, PUTS / 10);
     long archiveBefore = sizeOf(backupStore.toFile());
     long storedBefore = counters.storedBytes();
     long walBefore = counters.walBytes();
-    long puts = write(PUT_CLIENTS, table.puts(0), PUTS);
+    long puts = write(PUT_CLIENTS, request, PUTS);
     long wal = (counters.walBytes() - walBefore) / puts;
     report.line(
         "bytes per put: %,d of WAL, %,d in the change log, %,d in the backup store",
         wal,
         (counters.storedBytes() - storedBefore) / puts,
         (sizeOf(backupStore.toFile()) - archiveBefore) / puts);
-    evaluate(Goal.atMost("WAL per put", "bytes", 4_000), wal);
+    evaluate(Goal.atMost("WAL per put of " + change, "bytes", 4_000), wal);
   }
 
   /** Returns the number of written items, once they are all sequenced and archived. */

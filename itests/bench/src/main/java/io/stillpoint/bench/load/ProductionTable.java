@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -54,8 +55,12 @@ public record ProductionTable(Client client, String name) {
    * compression cannot flatter a result.
    */
   public static String item(int key, long version, Instant expiry) {
+    return item(key, version, expiry, version);
+  }
+
+  private static String item(int key, long version, Instant expiry, long dataSeed) {
     byte[] data = new byte[300];
-    new SplittableRandom(version).nextBytes(data);
+    new SplittableRandom(dataSeed).nextBytes(data);
     Map<String, AttributeValue> item = new HashMap<>(BulkLoader.indexedItem(key));
     item.put("data", AttributeValue.s(Base64.getUrlEncoder().encodeToString(data)));
     item.put("v", AttributeValue.s(Long.toString(version)));
@@ -92,12 +97,26 @@ public record ProductionTable(Client client, String name) {
    * Returns puts that share no item between clients, which are numbered from {@code firstClient}.
    */
   public Load.Request puts(int firstClient) {
+    return puts(firstClient, ProductionTable::newVersion);
+  }
+
+  private Load.Request puts(int firstClient, IntFunction<String> items) {
     return (connection, sender, number) -> {
       connection.call(
           "PutItem",
-          putRequest(newVersion(ownKey(firstClient + sender, number % KEYS_PER_CLIENT))));
+          putRequest(items.apply(ownKey(firstClient + sender, number % KEYS_PER_CLIENT))));
       return 1;
     };
+  }
+
+  /** Like {@link #puts}, but each changes only its item's index keys and expiry time. */
+  public Load.Request smallChanges() {
+    return puts(
+        0,
+        key -> {
+          long version = VERSIONS.getAndIncrement();
+          return item(key, version, DISTANT.plusSeconds(version), key);
+        });
   }
 
   /** Like {@link #puts}, but in full batches. Unprocessed items do not count. */
