@@ -4,6 +4,7 @@ import static io.stillpoint.engine.testing.Waits.await;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.cassandra.CassandraInstance;
 import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
@@ -61,6 +62,9 @@ final class ProxiedServer implements AutoCloseable {
     await("the instance has connected", () -> connected);
     Map<String, Object> properties = TestEngine.properties(Server.INSTANCE);
     properties.put(BackendProperties.NON_BLOCKING, true);
+    if (instance instanceof CassandraInstance) {
+      properties.put(BackendProperties.SCAN_ORDER, "TOKEN");
+    }
     if (instance instanceof PostgresInstance postgres) {
       engine.backends.services().addCoordination(postgres.coordination(), properties);
     }
