@@ -45,7 +45,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -58,6 +57,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -344,7 +344,23 @@ class WriteCombiningTest {
   @Tag("DDB-6")
   void limitsRecordsPerBatch() {
     addDerivedData();
-    results(queue(put(0), Commits::commit, Collections.nCopies(101, ADD).toArray(Write[]::new)));
+    // Bypasses the bulkhead, which admits only 64 requests at first.
+    ItemWriter writer = writer(Runnable::run);
+    Deadline deadline = Deadline.after(Duration.ofMinutes(1));
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    CountDownLatch held = new CountDownLatch(1);
+    storage.onCommit =
+        (real, batch, limit) -> {
+          held.countDown();
+          release.join();
+          return Commits.commit(real, batch, limit);
+        };
+    put(writer, 0, deadline);
+    await(held);
+    var queued =
+        IntStream.rangeClosed(1, 101).mapToObj(value -> put(writer, value, deadline)).toList();
+    release.complete(null);
+    queued.forEach(Stages::await);
     assertEquals(3, storage.commits.get());
     assertEquals(102, records().size(), "[DDB-6/combined-records]");
   }
