@@ -36,8 +36,8 @@ enum SimulatorMutant {
   UNNOTICED_WRITES(
       new Mutant.Edit(
           "catalog/NoticeBoard.java",
-          "tables.addAll(CODEC.decode(entry.value()));",
-          "tables.addAll(CODEC.decode(entry.value())); tables.retainAll(posted.keySet());")),
+          "NoticeEntry.CODEC.decode(entry.value());",
+          "entry.key().equals(ownKey) ? NoticeEntry.CODEC.decode(entry.value()) : NoticeEntry.EMPTY;")),
 
   /** A backup without a snapshot omits the changes that were made during its scan. */
   FUZZY_BACKUP(
