@@ -320,6 +320,39 @@ groups:
         annotations:
           summary: "Changes to {{ $labels.table }} take over a minute to reach its stream."
 
+      # Expiry that has stopped altogether is a stalled job.
+      - alert: StillpointExpiryLagging
+        expr: |-
+          max by (job, account, table) (stillpoint_ttl_lag_seconds) > 600
+          unless on (job, account, table) stillpoint:affected_table
+          unless on (job) stillpoint:affected_home
+          unless on (job) stillpoint_jobs_stalled{queue="local"} > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "Expired items of {{ $labels.table }} wait over 10 minutes for their deletion. Run job:list."
+
+      # The check "change logs" reports a trim that fails.
+      - alert: StillpointTrimLagging
+        expr: |-
+          max by (job, account, table) (stillpoint_trim_lag_seconds) > 3600
+          unless on (job, account, table) stillpoint:affected_table
+          unless on (job) stillpoint:affected_home
+          unless on (job) stillpoint_health_status{check="change logs"} > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The removal of old change records of {{ $labels.table }} is not keeping up. Watch the database's disk."
+
+      - alert: StillpointTokenSweepLagging
+        expr: |-
+          max by (job) (stillpoint_token_lag_seconds) > 3600
+          unless on (job) stillpoint:affected_instance
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The removal of expired request tokens is not keeping up. Watch the database's disk."
+
       - alert: StillpointRecoveryLagging
         expr: |-
           max by (job, account, table) (stillpoint_pitr_lag_seconds) > 300

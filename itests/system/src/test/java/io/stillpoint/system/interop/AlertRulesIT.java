@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 class AlertRulesIT {
   private static final String MAIN = "backend_instance='main'";
   private static final String SQLITE_FILE = "path='/data/main.db'," + MAIN;
+  private static final String MUSIC = "account='1',table='Music'";
   private static final String STORE = "path='/data/backups'";
 
   // One value a minute. The fault lasts from minute 6 to minute 45.
@@ -18,6 +19,7 @@ class AlertRulesIT {
   private static final String FAILED = "0x5 2x39 0x9";
   private static final String DOWN = "1x5 0x39 1x9";
   private static final String COUNTING = "0x5 60+60x39 2400x9";
+  private static final String LAGGING = "0x5 7200+60x39 0x9";
 
   private final AlertReplay replay = new AlertReplay();
 
@@ -86,6 +88,46 @@ class AlertRulesIT {
     replay.assertPages("disk-and-others", "DiskUnusable", "DatabaseDown", "BackupStoreDown");
   }
 
+  @Test
+  void warnsOfEachBacklog() throws Exception {
+    growBacklogs();
+    replay.assertFires(
+        "backlogs",
+        "{alertname='StillpointExpiryLagging',severity='warning'}",
+        "{alertname='StillpointTrimLagging',severity='warning'}",
+        "{alertname='StillpointTokenSweepLagging',severity='warning'}");
+  }
+
+  @Test
+  void pagesOnceForOutageThatCausesBacklogs() throws Exception {
+    growBacklogs();
+    export("backend_up", MAIN, DOWN);
+    replay.assertPages("backlogs-outage", "DatabaseDown");
+  }
+
+  @Test
+  void warnsOnceOfStalledExpiry() throws Exception {
+    export("ttl_lag_seconds", MUSIC, LAGGING);
+    export("jobs_stalled", "queue='local'", RAISED);
+    replay.assertFires("expiry-stalled", "{alertname='StillpointJobStalled',severity='warning'}");
+  }
+
+  @Test
+  void warnsOnceOfFailingTrim() throws Exception {
+    export("trim_lag_seconds", MUSIC, LAGGING);
+    export("health_status", "check='change logs'", RAISED);
+    replay.assertFires(
+        "trim-failing",
+        "{alertname='StillpointHealthCheckWarning',severity='warning',check='change logs'}");
+  }
+
+  private void growBacklogs() {
+    export("placement", MUSIC + "," + MAIN, "1x55");
+    export("ttl_lag_seconds", MUSIC, LAGGING);
+    export("trim_lag_seconds", MUSIC, LAGGING);
+    export("token_lag_seconds", "", LAGGING);
+  }
+
   private void fillDisk(String labels) {
     export("disk_writable", labels, DOWN);
     export("health_status", "check='disk space'", FAILED);
@@ -99,7 +141,7 @@ class AlertRulesIT {
   }
 
   private void failTable() {
-    export("table_failing", "account='1',table='Music'," + MAIN, "_x6 1x39 stale");
+    export("table_failing", MUSIC + "," + MAIN, "_x6 1x39 stale");
     export("health_status", "check='tables'", RAISED);
   }
 

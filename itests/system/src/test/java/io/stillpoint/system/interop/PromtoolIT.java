@@ -87,6 +87,12 @@ class PromtoolIT {
       admin.shell("trigger:create", TABLE, "--url", "http://127.0.0.1:1/");
       admin.shell("backup:create", TABLE);
       admin.shell("table:verify", TABLE);
+      SdkTable.create(sdk, "Expiring", Workloads.TIMEOUT);
+      sdk.updateTimeToLive(
+          request ->
+              request
+                  .tableName("Expiring")
+                  .timeToLiveSpecification(ttl -> ttl.enabled(true).attributeName("expires")));
       SdkTable.create(sdk, "Moved", Workloads.TIMEOUT);
       admin.shell("swap:start", "Moved", "--to", "local");
       admin.shell(
