@@ -105,7 +105,15 @@ public final class WarmUpService implements WarmUp.Source {
   /** The warm-up's leases must not delay an update, nor outlast a refusal of the database. */
   private boolean mayRun(Map<String, Long> generations) {
     Map<String, Long> current = sharedInstances();
-    return current.entrySet().containsAll(generations.entrySet()) && peers.cover(current.keySet());
+    if (!current.entrySet().containsAll(generations.entrySet())) {
+      LOG.info("Not waiting for a warm-up: a backend has failed or is being updated.");
+      return false;
+    }
+    if (!peers.cover(current.keySet())) {
+      LOG.info("Not waiting for a warm-up: no other server is known to be healthy and serving.");
+      return false;
+    }
+    return true;
   }
 
   private List<LocatedTable> define(String instance, StoredTable scratch) {

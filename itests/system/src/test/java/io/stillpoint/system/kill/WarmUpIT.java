@@ -77,6 +77,7 @@ class WarmUpIT {
       }
     }
     assertFalse(log().contains("ValidationException"), log());
+    Workloads.await("the logged reason", () -> log().contains("Not waiting for a warm-up"));
   }
 
   @Test
