@@ -35,7 +35,7 @@ final class AdaptiveLimit {
   /** A step that cuts the latency to this fraction has mostly shortened a queue. */
   private static final double QUEUE_EVIDENCE = 0.85;
 
-  /** The same for all steps together. It takes at least two. */
+  /** Steps that together cut the latency to this fraction, as one cannot, reveal a long queue. */
   private static final double LONG_QUEUE_EVIDENCE = 0.55;
 
   private static final int MIN_SAMPLES = 4;
@@ -62,10 +62,21 @@ final class AdaptiveLimit {
     }
   }
 
+  private enum Mode {
+    /** The load is light, has no neighbors, or is stuck. */
+    UNLIMITED,
+    /** {@code probeLimit} applies, until the baselines are measured. */
+    PROBING,
+    /** {@code limit} applies, and each round adjusts it. */
+    LIMITED
+  }
+
   int running;
-  private boolean applies;
-  private boolean probing;
+  private Mode mode = Mode.UNLIMITED;
+
+  /** Whether the neighbors were so much quicker in the last round that they share no queue. */
   private boolean neighborsOvertake;
+
   private double limit = MIN;
   private int probeLimit = MIN;
   private int peakRunning;
@@ -75,8 +86,8 @@ final class AdaptiveLimit {
   private double baseline;
   private double neighborBaseline;
   private double latency;
-  private long latest;
-  private long fastest = Long.MAX_VALUE;
+  private long lastDuration;
+  private long shortestDuration = Long.MAX_VALUE;
   private long nextProbe;
   private long lastFinish;
   private long changed;
@@ -91,13 +102,17 @@ final class AdaptiveLimit {
   }
 
   boolean isReached() {
-    return applies && running >= (probing ? probeLimit : (int) limit);
+    return switch (mode) {
+      case UNLIMITED -> false;
+      case PROBING -> running >= probeLimit;
+      case LIMITED -> running >= (int) limit;
+    };
   }
 
   /** Lifts the limit for a while if its requests are stuck, for example on a locked key. */
   void liftIfStuck(long now) {
     if (isReached() && now - lastFinish > Math.max(LONG_ROUND, (long) (4 * latency))) {
-      applies = false;
+      mode = Mode.UNLIMITED;
       nextProbe = now + 2 * PROBE_INTERVAL;
     }
   }
@@ -110,10 +125,10 @@ final class AdaptiveLimit {
    */
   void record(long start, long now, Timings all, int neighbors) {
     lastFinish = now;
-    latest = now - start;
-    fastest = Math.min(fastest, latest);
+    lastDuration = now - start;
+    shortestDuration = Math.min(shortestDuration, lastDuration);
     if (allBeforeRound == null) {
-      if (!applies || start - changed >= 0) {
+      if (mode == Mode.UNLIMITED || start - changed >= 0) {
         allBeforeRound = all;
         own = Timings.NONE;
         roundStart = now;
@@ -138,9 +153,11 @@ final class AdaptiveLimit {
 
   /** A delayed neighbor finishes few requests, so their absence proves nothing. */
   private boolean isConclusive(Timings others) {
-    return applies
+    return mode != Mode.UNLIMITED
         && own.count >= ENOUGH_SAMPLES
-        && (probing || others.count >= ENOUGH_SAMPLES || own.typical() > MAX_SLOWDOWN * baseline);
+        && (mode == Mode.PROBING
+            || others.count >= ENOUGH_SAMPLES
+            || own.typical() > MAX_SLOWDOWN * baseline);
   }
 
   private void endRound(Timings others, int neighbors, long now) {
@@ -149,18 +166,17 @@ final class AdaptiveLimit {
     neighborsOvertake = others.count > 0 && others.typical() < latency / 2;
     double load = (double) own.nanos / (now - roundStart);
     boolean probeIsDue = now - nextProbe >= 0;
-    if (load < 1 || !applies) {
-      applies = load > MIN && others.count > 0 && probeIsDue;
-      probing = false;
-    } else if (!probing) {
+    if (load < 1 || mode == Mode.UNLIMITED) {
+      mode = load > MIN && others.count > 0 && probeIsDue ? Mode.LIMITED : Mode.UNLIMITED;
+    } else if (mode == Mode.LIMITED) {
       adjust(others, neighbors, load, now);
-    } else if (probeLimit > MIN && (latencyFell || isUrgent())) {
+    } else if (probeLimit > MIN && (latencyFell || delaysNeighbors())) {
       stepDown(probeLimit);
     } else {
       endProbe(others, now);
     }
-    if (applies && !probing && now - nextProbe >= 0) {
-      probing = true;
+    if (mode == Mode.LIMITED && now - nextProbe >= 0) {
+      mode = Mode.PROBING;
       loadBeforeProbe = Math.min(load, peakRunning);
       latencyBeforeProbe = latency;
       stepDown(peakRunning);
@@ -172,20 +188,20 @@ final class AdaptiveLimit {
     boolean known = baseline > 0;
     boolean quick = latency < SHORT_ROUND || (known && baseline < SHORT_ROUND);
     double kept = known ? Math.min(PROBE_STEP, baseline / latency) : PROBE_STEP;
-    probeLimit = quick || isUrgent() ? MIN : Math.max(MIN, (int) (kept * from));
+    probeLimit = quick || delaysNeighbors() ? MIN : Math.max(MIN, (int) (kept * from));
   }
 
   /** Returns whether neighbors wait in a long queue, whose end small steps would find too late. */
-  private boolean isUrgent() {
-    boolean sharedQueueGrew = !neighborsOvertake && latest > MAX_SLOWDOWN * fastest;
+  private boolean delaysNeighbors() {
+    boolean sharedQueueGrew = !neighborsOvertake && lastDuration > MAX_SLOWDOWN * shortestDuration;
     return baseline == 0 && (sharedQueueGrew || latency < LONG_QUEUE_EVIDENCE * latencyBeforeProbe);
   }
 
   private void endProbe(Timings others, long now) {
     updateBaselines(others);
-    probing = false;
+    mode = Mode.LIMITED;
     nextProbe = now + Math.max(PROBE_INTERVAL, 10 * (now - roundStart));
-    // Resume with those that did not queue. Growing back from two would take seconds.
+    // Resume with as many requests as ran without queuing. Growing back would take seconds.
     limit = Math.max(limit, loadBeforeProbe * Math.min(1, baseline / latencyBeforeProbe));
     // With long requests, a first trial would delay the neighbors' relief by seconds.
     if (probes++ % PROBES_PER_TRIAL == 0 && (probes > 1 || now - roundStart < LONG_ROUND)) {
