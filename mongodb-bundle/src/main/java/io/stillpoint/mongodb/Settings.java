@@ -35,8 +35,10 @@ public record Settings(
     int concurrency)
     implements InstanceSettings {
   /** The keys of {@code etc/io.stillpoint.mongodb-NAME.cfg}. */
-  public static final SettingsSchema SCHEMA =
-      new SettingsSchema().include(InstanceKeys.BATCHING_SCHEMA);
+  public static final SettingsSchema SCHEMA = new SettingsSchema();
+
+  private static final Setting<Integer> CONCURRENCY =
+      InstanceKeys.includeWithConcurrency(SCHEMA, 256);
 
   private static final Setting<String> URI =
       SCHEMA
@@ -116,7 +118,7 @@ public record Settings(
         SlotsSetting.read(values, SLOTS, "the uri's maxPoolSize", address.poolSize()),
         values.get(MAX_BATCH_MEGABYTES),
         values.get(InstanceKeys.CONTROL_PLANE_DELAY),
-        values.get(InstanceKeys.BATCHING_CONCURRENCY));
+        values.get(CONCURRENCY));
   }
 
   @Override

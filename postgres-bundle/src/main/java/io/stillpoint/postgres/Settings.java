@@ -67,8 +67,10 @@ public record Settings(
       matching("[^'\"\\\\\\p{Cntrl}]{1,63}", "the name of a role, without quotation marks");
 
   /** The keys of {@code etc/io.stillpoint.postgres-NAME.cfg}. */
-  public static final SettingsSchema SCHEMA =
-      new SettingsSchema().include(InstanceKeys.BATCHING_SCHEMA);
+  public static final SettingsSchema SCHEMA = new SettingsSchema();
+
+  private static final Setting<Integer> CONCURRENCY =
+      InstanceKeys.includeWithConcurrency(SCHEMA, 256);
 
   private static final Setting<List<String>> HOST =
       SCHEMA
@@ -237,7 +239,7 @@ public record Settings(
         values.get(CATALOG_CONNECTIONS),
         SlotsSetting.read(values, SLOTS, CONNECTIONS),
         values.get(InstanceKeys.CONTROL_PLANE_DELAY),
-        values.get(InstanceKeys.BATCHING_CONCURRENCY),
+        values.get(CONCURRENCY),
         epochMark);
   }
 
@@ -318,7 +320,7 @@ public record Settings(
         CATALOG_CONNECTIONS.defaultValue(),
         SlotsSetting.maximum(CONNECTIONS.defaultValue()),
         InstanceKeys.CONTROL_PLANE_DELAY.defaultValue(),
-        InstanceKeys.BATCHING_CONCURRENCY.defaultValue(),
+        CONCURRENCY.defaultValue(),
         epochMark == null ? null : new EpochMark(epochMark));
   }
 

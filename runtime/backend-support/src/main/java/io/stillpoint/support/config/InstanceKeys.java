@@ -25,19 +25,20 @@ public final class InstanceKeys {
           .defaultsTo(250)
           .describedAs("The minimum time to create, update or delete a table.");
 
-  /** Replaces {@link #SCHEMA} for a backend whose concurrent calls share network round trips. */
-  public static final SettingsSchema BATCHING_SCHEMA = new SettingsSchema();
-
-  /** Replaces {@link #CONCURRENCY} in {@link #BATCHING_SCHEMA}. */
-  public static final Setting<Integer> BATCHING_CONCURRENCY;
-
-  static {
-    BATCHING_SCHEMA.add(INSTANCE);
-    BATCHING_CONCURRENCY = declareConcurrency(BATCHING_SCHEMA, 256);
-    BATCHING_SCHEMA.add(CONTROL_PLANE_DELAY);
-  }
-
   private InstanceKeys() {}
+
+  /**
+   * Includes {@link #SCHEMA} in a backend's schema, with another default for the concurrency. A
+   * backend whose concurrent calls share round trips needs a higher one.
+   *
+   * @return the setting to read in place of {@link #CONCURRENCY}
+   */
+  public static Setting<Integer> includeWithConcurrency(SettingsSchema schema, int byDefault) {
+    schema.add(INSTANCE);
+    Setting<Integer> concurrency = declareConcurrency(schema, byDefault);
+    schema.add(CONTROL_PLANE_DELAY);
+    return concurrency;
+  }
 
   private static Setting<Integer> declareConcurrency(SettingsSchema schema, int byDefault) {
     return schema
