@@ -109,13 +109,7 @@ public final class Deployment implements Closeable {
   public ServerProcess startShared(Duration delay, Map<String, String> postgresSettings)
       throws Exception {
     switch (backend) {
-      case POSTGRES -> {
-        postgres = new PostgresServer(postgresSettings);
-        resources.push(postgres::close);
-        postgres.addDelay(delay);
-        postgres.configureAsHome(folder);
-        counters = postgres;
-      }
+      case POSTGRES -> counters = startPostgres(delay, postgresSettings);
       case MONGODB -> {
         MongoServer mongo = new MongoServer();
         resources.push(mongo::close);
@@ -123,12 +117,7 @@ public final class Deployment implements Closeable {
         mongo.configureAsHome(folder);
         counters = mongo;
       }
-      case CASSANDRA -> {
-        CassandraServer cassandra = new CassandraServer();
-        resources.push(cassandra::close);
-        cassandra.addDelay(delay);
-        cassandra.configureAsDefault(folder);
-      }
+      case CASSANDRA -> startCassandra(delay);
       default -> throw new IllegalArgumentException("Servers cannot share " + backend);
     }
     Files.writeString(
@@ -225,11 +214,7 @@ public final class Deployment implements Closeable {
       }
       case SQLITE -> () -> Instances.openSqlite(folder);
       case POSTGRES -> {
-        PostgresServer postgres = new PostgresServer();
-        this.postgres = postgres;
-        resources.push(postgres::close);
-        postgres.addDelay(options.delayOr(0));
-        postgres.configureAsHome(folder);
+        PostgresServer postgres = startPostgres(options.delayOr(0), Map.of());
         yield () -> postgres.open(StepListener.NONE);
       }
       case MONGODB -> {
@@ -239,12 +224,27 @@ public final class Deployment implements Closeable {
         yield mongo::open;
       }
       case CASSANDRA -> {
-        CassandraServer cassandra = new CassandraServer();
-        resources.push(cassandra::close);
-        cassandra.configureAsDefault(folder);
+        CassandraServer cassandra = startCassandra(Duration.ZERO);
         yield () -> cassandra.open(Interceptor.NONE);
       }
     };
+  }
+
+  private PostgresServer startPostgres(Duration delay, Map<String, String> settings)
+      throws Exception {
+    postgres = new PostgresServer(settings);
+    resources.push(postgres::close);
+    postgres.addDelay(delay);
+    postgres.configureAsHome(folder);
+    return postgres;
+  }
+
+  private CassandraServer startCassandra(Duration delay) throws Exception {
+    CassandraServer cassandra = new CassandraServer();
+    resources.push(cassandra::close);
+    cassandra.addDelay(delay);
+    cassandra.configureAsDefault(folder);
+    return cassandra;
   }
 
   private ServerProcess startServer(Scratch folder) throws IOException, InterruptedException {
