@@ -131,9 +131,7 @@ class DatabaseTest {
   @Test
   @Tag("NET-3")
   void keepsOtherConnectionsAfterMissedDeadline() throws SQLException {
-    String ignoresCancel =
-        "DO $$ BEGIN PERFORM pg_sleep(30); EXCEPTION WHEN query_canceled THEN PERFORM pg_sleep(30); END $$";
-    assertTrue(otherConnectionSurvives(ignoresCancel, Duration.ofSeconds(1)));
+    assertTrue(otherConnectionSurvives("SELECT pg_sleep(10)", Duration.ofSeconds(1)));
   }
 
   @Test
@@ -150,14 +148,30 @@ class DatabaseTest {
     try (PinnedConnection other = database.pin(defaultDeadline())) {
       other.clearDeadline();
       before = queryInt(other.session(), pid);
+      // Opens the second connection, so that the timeout cannot pass while it connects.
+      database.pin(defaultDeadline()).close();
       assertThrows(
           TransientException.class,
           () ->
-              database.writeVoid(session -> session.execute(failingSql), Deadline.after(timeout)));
+              database.read(
+                  session -> runUntilDisconnected(session, failingSql), Deadline.after(timeout)));
     }
     try (PinnedConnection first = database.pin(defaultDeadline());
         PinnedConnection second = database.pin(defaultDeadline())) {
       return queryInt(first.session(), pid) == before || queryInt(second.session(), pid) == before;
+    }
+  }
+
+  /** Runs a statement again whenever it is canceled, so that the watchdog has to kill the call. */
+  private static Void runUntilDisconnected(Session session, String sql) throws SQLException {
+    try {
+      session.execute(sql);
+      return null;
+    } catch (SQLException e) {
+      if (!"57014".equals(e.getSQLState())) {
+        throw e;
+      }
+      return runUntilDisconnected(session, sql);
     }
   }
 

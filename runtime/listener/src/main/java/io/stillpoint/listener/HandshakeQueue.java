@@ -19,7 +19,8 @@ final class HandshakeQueue {
   /**
    * The computation for one flight of a client's messages.
    *
-   * @param handshakeStart in nanoseconds; the oldest goes first, so a handshake queues only once
+   * @param handshakeStart in nanoseconds. The oldest handshake goes first, so that its second step
+   *     does not wait behind newer clients
    */
   record Step(long handshakeStart, Runnable work) implements Runnable {
     @Override

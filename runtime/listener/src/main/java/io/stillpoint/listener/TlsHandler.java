@@ -9,7 +9,8 @@ import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts one connection, and has the {@link HandshakeQueue} compute its handshake.
+ * Encrypts one connection, and has the {@link HandshakeQueue} compute its handshake. Confined to
+ * the connection's event loop.
  *
  * <p>A running step holds the lock of the {@link SSLEngine}. A connection that ends during its
  * handshake therefore does not close the engine, or the event loop would wait for the step after
@@ -18,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 // Netty closes the channel even if it reports a failure.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class TlsHandler extends SslHandler {
-  /** More than one record. Input piles up only during a step, whose answer a client must await. */
+  /**
+   * Limits the input that Netty buffers while a step waits or runs. An ordinary client awaits the
+   * step's answer, so room for two TLS records is enough.
+   */
   private static final int MAX_UNDECODED_BYTES = 40 * 1024;
 
   private final Steps steps;
@@ -68,7 +72,7 @@ final class TlsHandler extends SslHandler {
   }
 
   /** Queues one connection's steps, which Netty submits one at a time on the event loop. */
-  private static final class Steps implements Executor {
+  static final class Steps implements Executor {
     private final HandshakeQueue queue;
     private final Client client;
     private @Nullable Step latest;

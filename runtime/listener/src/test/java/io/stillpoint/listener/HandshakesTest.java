@@ -8,7 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.stillpoint.listener.HandshakeQueue.Step;
+import io.stillpoint.listener.TlsHandler.Steps;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,13 +105,29 @@ class HandshakesTest {
   @Test
   void continuesOlderHandshakeFirst() throws Exception {
     CompletableFuture<String> first = new CompletableFuture<>();
-    queue.add(new Step(2, () -> first.complete("newer")));
-    queue.add(new Step(1, () -> first.complete("older")));
+    Steps older = new Steps(queue, new Client(() -> {}));
+    older.execute(() -> {});
+    new Steps(queue, new Client(() -> {})).execute(() -> first.complete("newer"));
+    older.execute(() -> first.complete("older"));
     channels.remove(0).close();
 
     released.complete(null);
 
     assertEquals("older", first.get(1, TimeUnit.MINUTES));
+  }
+
+  @Test
+  void protectsClientFromEvictionOnlyWhileItsStepWaits() throws Exception {
+    Client client = new Client(() -> {});
+    client.renewGrace();
+    new Steps(queue, client).execute(() -> {});
+    assertTrue(client.graceStart - client.progress() > 0);
+
+    channels.remove(0).close();
+    released.complete(null);
+    CompletableFuture.runAsync(() -> {}, new Steps(queue, new Client(() -> {})))
+        .get(1, TimeUnit.MINUTES);
+    assertEquals(client.progress(), client.graceStart);
   }
 
   /** Returns one of the waiting connections. */

@@ -34,6 +34,7 @@ class FanOutTest {
   @Test
   void returnsResultsInOrderOfParts() {
     CompletableFuture<List<String>> results = start(3, 2);
+    assertEquals(2, started.size());
     started.get(1).complete("b");
     started.get(2).complete("c");
     started.get(0).complete("a");

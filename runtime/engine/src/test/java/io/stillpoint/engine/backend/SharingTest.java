@@ -104,6 +104,29 @@ class SharingTest {
   }
 
   @Test
+  @Tag("NET-3")
+  void probeStaysGentleIfSlowRequestsDelayNoNeighbor() {
+    Model model = new Model(256, 20, 256, 1024);
+    Clients puts = model.add("a", 1, "PutItem", 200, 180, 0);
+    // Beside this client's quick puts, the others look as if they had queued.
+    model.add("a", 1, "PutItem", 1, 0.1, 100);
+    model.after(3000, () -> model.add("a", 1, "GetItem", 1, 0.1, 0));
+    model.run();
+    int worst = Arrays.stream(puts.finishedBySecond).skip(2).min().orElseThrow();
+    assertTrue(worst > 0.6 * puts.finishedBySecond[2], Arrays.toString(puts.finishedBySecond));
+  }
+
+  @Test
+  @Tag("NET-3")
+  void quickRequestsEarnNoPermitsForSlowOnes() {
+    Model model = new Model(256, 0, 256, 1024);
+    model.add("a", 1, "BatchWriteItem", 300, 2000, 0);
+    model.add("a", 1, "GetItem", 1, 2, 0);
+    model.run();
+    assertEquals(64, model.bulkhead.limit());
+  }
+
+  @Test
   void tableThatIsAloneIsNeverLimited() {
     Model model = new Model(2, 0);
     model.add("a", 1, "Scan", 100, 10, 0);
@@ -209,7 +232,7 @@ class SharingTest {
               .whenComplete(
                   (permit, rejection) -> {
                     if (permit == null) {
-                      after(1, next);
+                      after(50, next);
                       return;
                     }
                     double done =

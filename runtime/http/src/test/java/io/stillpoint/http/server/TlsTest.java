@@ -134,6 +134,22 @@ class TlsTest extends ServerTest {
   }
 
   @Test
+  @Tag("NET-4")
+  void computesHandshakesOnThreadsThatEndWithTheServer() throws Exception {
+    start(install("EC", "EC"));
+    assertTrue(serves("EC"));
+    assertTrue(hasHandshakeThread());
+
+    server().close();
+    await("the threads have ended", () -> !hasHandshakeThread());
+  }
+
+  private static boolean hasHandshakeThread() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .anyMatch(thread -> thread.getName().contains("-tls-"));
+  }
+
+  @Test
   void rejectsRenegotiation() throws Exception {
     start(install("EC", "EC"));
     try (RawClient client = connectSecurely()) {
