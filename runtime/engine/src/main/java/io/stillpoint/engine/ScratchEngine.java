@@ -74,7 +74,7 @@ final class ScratchEngine implements WarmUp {
     RequestAuditor auditor = new RequestAuditor(key, () -> AuditData.NONE);
     FailingTables unreported = new FailingTables(clock, (account, table) -> Optional.empty());
     // Times requests as usual, but finds none slow.
-    SlowRequestLog slowLog = new SlowRequestLog(() -> ROUTE_AGE);
+    SlowRequestLog slowLog = new SlowRequestLog(() -> Duration.ofDays(1));
     engine =
         new EngineAssembly(
             metadata,

@@ -14,9 +14,10 @@ import java.util.stream.IntStream;
 /**
  * The schema and the requests of a warm-up.
  *
- * <p>All servers use the same few keys, so each warm-up deletes what a killed one has left. Two
- * that overlap only contend. There is no stream and no client request token, because their entries
- * would accumulate, and no scan, which would meet the compatibility check's entries.
+ * <p>All servers use the same few keys, so each warm-up deletes what a killed server has left. Two
+ * warm-ups at once only contend for those keys. There is no stream and no client request token,
+ * because their entries would accumulate, and no scan, which would meet the compatibility check's
+ * entries.
  */
 final class WarmUpScripts {
   private static final int CLIENTS = 4;

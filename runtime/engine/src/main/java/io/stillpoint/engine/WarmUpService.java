@@ -78,7 +78,7 @@ public final class WarmUpService implements WarmUp.Source {
         leases.add(lease);
         StoredTable scratch =
             ProbeTables.openScratch(lease.unguarded(), backends.clock().instant(), deadline);
-        tables.addAll(define(instance, scratch));
+        tables.addAll(plainAndIndexed(instance, scratch));
       } catch (RuntimeException e) {
         // No guard has translated the backend's exceptions.
         LOG.info("The warm-up leaves out the instance '{}': {}", instance, e.getMessage());
@@ -116,7 +116,7 @@ public final class WarmUpService implements WarmUp.Source {
     return true;
   }
 
-  private List<LocatedTable> define(String instance, StoredTable scratch) {
+  private List<LocatedTable> plainAndIndexed(String instance, StoredTable scratch) {
     TableDefinition schema = operations.define(SystemTables.ACCOUNT, WarmUpScripts.schema(), null);
     return List.of(
         new LocatedTable(

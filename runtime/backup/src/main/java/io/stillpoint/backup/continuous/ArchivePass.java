@@ -44,7 +44,7 @@ final class ArchivePass {
   /** The time allowed for log files. Another server takes over if the commits are far apart. */
   private static final Duration LOG_SLICE = Duration.ofSeconds(2);
 
-  /** A pass may write this many log files for each one that its predecessor has filled. */
+  /** A pass may write this many log files for each file that the previous pass has filled. */
   private static final int GROWTH = 4;
 
   private final ChangeLogs logs;

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * This server's notice for one table, and the writes under it.
  *
  * <p>An open notice makes every server poll, but after it has closed, the next write must wait for
- * a post. The notice therefore stays open the longer, the longer the writes have been coming: it
- * closes once they have paused for twice the length of their burst. No method blocks. Thread-safe.
+ * a post. The notice therefore closes once the writes have paused for twice the length of their
+ * burst. After writes for 3 s it stays open for 6 s more, and after a lone write it can close at
+ * once. No method blocks. Thread-safe.
  */
 final class Notice {
   /** A pause that ends any burst. The next write would have to wait for a post anyway. */

@@ -216,7 +216,10 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
     /** Whether work may have arrived since the current run began. */
     private boolean woken;
 
-    /** Whether writes have ended since then, so that the next run must not queue as idle. */
+    /**
+     * Whether writes have ended since the current run began, so that the next run must not queue as
+     * idle.
+     */
     private boolean hasNewWrites;
 
     /** Cancels the timer that ends the task's sleep. Null unless it sleeps. */

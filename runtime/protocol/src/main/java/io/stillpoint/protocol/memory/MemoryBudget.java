@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>When memory is short, a page ends early, a batch returns unprocessed keys, or the request
  * fails with 503. An empty reservation waits briefly for memory, in arrival order. A reservation
- * that holds memory never waits, which rules out deadlock.
+ * that holds memory never waits, which rules out deadlock. An empty {@linkplain Reservation#newPart
+ * part} can wait while other parts of its response hold memory; the timeout ends that wait.
  */
 public final class MemoryBudget {
   /** Maximum item size (Developer Guide, "Quotas"). */

@@ -7,7 +7,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Lets the concurrent parts of a batch reserve memory for one response. Thread-safe. */
+/**
+ * Lets the concurrent parts of a batch reserve memory for one response. A reservation serves one
+ * thread at a time, so each part gets its own, and hands the bytes over when it ends. Thread-safe.
+ */
 public final class SharedReservation {
   private final MemoryBudget.Reservation whole;
   private final ReadOffloader offloader;

@@ -25,6 +25,7 @@ final class PendingWrite {
   /** The transaction's idempotency token, or null. */
   final @Nullable IdempotencyGuard token;
 
+  /** The most stored items to read before the memory budget covers them. */
   final int keysPerRead;
 
   final Deadline deadline;

@@ -9,9 +9,9 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /**
- * Runs several batches of a sweep at once. All of a server's sweeps share a limit for the
- * additional ones, which bounds their memory. The jobs' helper threads would not do, because a long
- * transfer can occupy them all. Thread-safe.
+ * Runs several batches of a sweep at once. All of a server's sweeps share a limit for the batches
+ * beyond each sweep's first, which bounds their memory. The jobs' helper threads would not do,
+ * because a long transfer can occupy them all. Thread-safe.
  */
 final class ParallelBatches {
   /** Several times what a batch of the largest items takes while it is deleted. */

@@ -15,8 +15,13 @@ final class RecentTimes {
   private static final Duration FULL_OVERLAP_INTERVAL = Duration.ofSeconds(5);
 
   private final EngineClock clock;
+
+  /** The epoch second at which the next pass with the full overlap begins. */
   private long fullFrom;
+
+  /** The same for a pass with the short overlap. */
   private long shortFrom;
+
   private Countdown fullDue;
 
   RecentTimes(EngineClock clock) {
