@@ -45,6 +45,9 @@ public final class Sequencer {
   /** Stream readers wait for a pass, so it takes more records only if the backend is quick. */
   private static final int INITIAL_RECORDS = 500;
 
+  private static final SequencerPass.Result NOTHING_TO_DO =
+      new SequencerPass.Result(SequencerPass.DRAINED, null);
+
   private final InstantSource clock;
 
   private final LoadingCache<TableId, PassQueue> queues =
@@ -69,6 +72,15 @@ public final class Sequencer {
 
     /** The number of the last pass that emptied the outbox. Guarded by the lock. */
     long lastDrained;
+
+    /** Guarded by the lock. */
+    @Nullable LogHead lastCommitted;
+
+    /** Returns whether a recent pass has gone beyond a head, which would waste a pass from it. */
+    boolean hasOvertaken(LogHead head) {
+      return lastCommitted != null
+          && (lastCommitted.next() > head.next() || lastCommitted.time() > head.time());
+    }
   }
 
   public Sequencer(InstantSource clock) {
@@ -86,7 +98,25 @@ public final class Sequencer {
    * @return false if time ran out first
    */
   public boolean catchUp(ChangeLog log, Deadline until) {
-    long remaining = log.holder() == null ? pass(log, null) : SequencerPass.DRAINED;
+    return finishCatchUp(log, pass(log, null, null), until);
+  }
+
+  /**
+   * Like {@link #catchUp}, but spares a reader two reads of the head.
+   *
+   * @param known a head that the caller has just read from {@code log}
+   * @return a head for reading the sequenced writes, or empty if time ran out first
+   */
+  public Optional<LogHead> catchUpFrom(ChangeLog log, LogHead known, Deadline until) {
+    SequencerPass.Result first = pass(log, known, null);
+    if (first.remaining() == SequencerPass.DRAINED && first.committed() != null) {
+      return Optional.of(first.committed());
+    }
+    return finishCatchUp(log, first, until) ? Optional.of(log.head()) : Optional.empty();
+  }
+
+  private boolean finishCatchUp(ChangeLog log, SequencerPass.Result first, Deadline until) {
+    long remaining = first.remaining();
     if (remaining == SequencerPass.DRAINED) {
       return true;
     }
@@ -97,7 +127,7 @@ public final class Sequencer {
         return false;
       }
       long before = remaining;
-      remaining = pass(log, null);
+      remaining = pass(log, null, null).remaining();
       if (remaining == before) {
         Wait.pause(RETRY_DELAY);
       }
@@ -111,10 +141,14 @@ public final class Sequencer {
    * @param atLeast a time that the log reaches even if the clock is behind it
    */
   public void advanceTime(ChangeLog log, Instant atLeast) {
-    pass(log, atLeast);
+    pass(log, null, atLeast);
   }
 
-  private long pass(ChangeLog log, @Nullable Instant advanceTo) {
+  private SequencerPass.Result pass(
+      ChangeLog log, @Nullable LogHead known, @Nullable Instant advanceTo) {
+    if (log.holder() != null) {
+      return NOTHING_TO_DO;
+    }
     PassQueue queue = queues.get(log.table().id());
     long startedEarlier = queue.started.get();
     try {
@@ -131,17 +165,23 @@ public final class Sequencer {
     try {
       if (advanceTo == null && queue.lastDrained > startedEarlier) {
         // A pass that started during the wait has done the work.
-        return SequencerPass.DRAINED;
+        return NOTHING_TO_DO;
       }
       long number = queue.started.incrementAndGet();
       BatchSizer records = sizers.get(log.table().id()).records();
       int limit = records.size();
-      SequencerPass pass = new SequencerPass(log, clock.instant());
-      long remaining = records.call(limit, () -> pass.run(advanceTo, limit), result -> pass.size());
-      if (remaining == SequencerPass.DRAINED) {
+      Instant start = clock.instant();
+      LogHead head = known == null || queue.hasOvertaken(known) ? log.head() : known;
+      SequencerPass pass = new SequencerPass(log, head, start);
+      SequencerPass.Result result =
+          records.call(limit, () -> pass.run(advanceTo, limit), ignored -> pass.size());
+      if (result.committed() != null) {
+        queue.lastCommitted = result.committed();
+      }
+      if (result.remaining() == SequencerPass.DRAINED) {
         queue.lastDrained = number;
       }
-      return remaining;
+      return result;
     } catch (OutcomeUnknownException e) {
       // Either outcome leaves a valid log, so the caller can safely retry.
       throw new TransientException(Throwables.message(e), e);

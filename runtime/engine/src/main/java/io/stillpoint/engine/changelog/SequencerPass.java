@@ -63,10 +63,21 @@ final class SequencerPass {
   private long time;
   private int size;
 
-  SequencerPass(ChangeLog log, Instant start) {
+  /**
+   * What a pass has achieved.
+   *
+   * @param remaining a lower bound for the timestamps of the records that were in the outbox and
+   *     still are, or {@link #DRAINED}
+   * @param committed the head that the pass has stored, if any. It has its predecessor's
+   *     expectation, so a commit that is based on it fails
+   */
+  record Result(long remaining, @Nullable LogHead committed) {}
+
+  /** Prepares a pass. If the head is outdated, the pass commits nothing. */
+  SequencerPass(ChangeLog log, LogHead head, Instant start) {
     this.log = log;
     this.start = start;
-    head = log.head();
+    this.head = head;
     nextChunk = head.next();
     lastNonce = head.nonce();
     time = head.time();
@@ -78,10 +89,8 @@ final class SequencerPass {
    * @param advanceTo unless null, the head's time advances to this or to the start of the pass if
    *     the outbox is drained, or by a millisecond if it is in the future
    * @param maxRecords exceeded only by a batch that has more records, which cannot be split
-   * @return a lower bound for the timestamps of the records that were in the outbox and still are,
-   *     or {@link #DRAINED}
    */
-  long run(@Nullable Instant advanceTo, int maxRecords) {
+  Result run(@Nullable Instant advanceTo, int maxRecords) {
     int limit =
         Math.max(
             MIN_RECORDS,
@@ -117,17 +126,18 @@ final class SequencerPass {
             head.key(),
             head.expectation());
     if (changes.isEmpty() && next.equals(head)) {
-      return remaining;
+      return new Result(remaining, null);
     }
     changes.addAll(0, HeadLocator.replace(log, next));
     if (!log.commit(changes).isEmpty()) {
       // Another server ran a pass first.
-      return keys.isEmpty() ? WriteTimes.of(start) : OutboxKey.of(keys.get(0)).time();
+      long oldest = keys.isEmpty() ? WriteTimes.of(start) : OutboxKey.of(keys.get(0)).time();
+      return new Result(oldest, null);
     }
     // During a swap, each change brings a dirty key.
     int notes = log.table().definition().swap() == null ? MAX_NOTES : MIN_RECORDS;
     deleteDeletionNotes(Math.min(Math.min(notes, limit), maxRecords));
-    return remaining;
+    return new Result(remaining, next);
   }
 
   /**

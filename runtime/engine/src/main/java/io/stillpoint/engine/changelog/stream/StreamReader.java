@@ -27,7 +27,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,7 +75,7 @@ public final class StreamReader {
     this.sequencer = sequencer;
     this.ref = ref;
     now = sequencer.clock().instant();
-    boolean drained = orFalse(log::isDrainedFromFloor);
+    boolean drained = tryOnOutbox(log::isDrainedFromFloor, false);
     // This read also confirms that the definition is current.
     head = log.head();
     caughtUp = drained && log.isAtFloor(head);
@@ -87,17 +88,20 @@ public final class StreamReader {
 
   /** Sequences recent writes, so that the reader need not wait for the background task. */
   private void tryToCatchUp() {
-    caughtUp = orFalse(() -> sequencer.catchUp(log, Deadline.after(SEQUENCING_BUDGET)));
-    head = log.head();
+    Deadline until = Deadline.after(SEQUENCING_BUDGET);
+    Optional<LogHead> reached =
+        tryOnOutbox(() -> sequencer.catchUpFrom(log, head, until), Optional.empty());
+    caughtUp = reached.isPresent();
+    head = reached.orElseGet(log::head);
   }
 
   /** Runs a step on the outbox. The log stays readable if the step fails. */
-  private boolean orFalse(BooleanSupplier step) {
+  private <T> T tryOnOutbox(Supplier<T> step, T fallback) {
     try {
-      return step.getAsBoolean();
+      return step.get();
     } catch (TransientException e) {
       LOG.debug("Reading {} without its latest records: {}", ref.arn(), e.getMessage());
-      return false;
+      return fallback;
     }
   }
 
@@ -286,14 +290,15 @@ public final class StreamReader {
           ErrorType.EXPIRED_ITERATOR,
           "Iterator expired. The iterator was created at " + from.issued());
     }
-    Records page = readSequenced(from, wanted, limit, memory);
+    Records empty = new Records(new Shard(stream, from.shard()), List.of(), from);
+    Records page = extend(empty, wanted, limit, memory);
     if (!hasEnough(page.records(), limit) && endsAtOutbox(page)) {
       tryToCatchUp();
-      page = readSequenced(from, wanted, limit, memory);
+      page = extend(page, wanted, limit, memory);
     }
     if (page.records().isEmpty() && endsAtOutbox(page)) {
       requireCaughtUp();
-      page = readSequenced(from, wanted, limit, memory);
+      page = extend(page, wanted, limit, memory);
     }
     return page;
   }
@@ -310,15 +315,15 @@ public final class StreamReader {
     return !caughtUp && next != null && Chunk.numberAt(next.position()) >= endChunk();
   }
 
-  private Records readSequenced(
-      ShardIterator from, int wanted, int limit, MemoryBudget.Reservation memory) {
-    Shard shard = new Shard(stream, from.shard());
-    Bookmark next = resume(shard, from);
+  /** Adds the sequenced records that follow a page, which must not have ended its shard. */
+  private Records extend(Records start, int wanted, int limit, MemoryBudget.Reservation memory) {
+    Shard shard = start.shard();
+    Bookmark next = resume(shard, requireNonNull(start.next()));
     if (!isBeforeEnd(next) && !isEnd(next)) {
       throw rolledBack();
     }
-    List<LogRecord> records = new ArrayList<>();
-    long bytes = 0;
+    List<LogRecord> records = new ArrayList<>(start.records());
+    long bytes = records.stream().mapToLong(record -> record.change().length()).sum();
     long bytesPerRead = limit > ENOUGH_RECORDS ? MAX_PAGE_BYTES : MAX_PAGE_BYTES / 2;
     for (int reads = 0;
         reads < MAX_READS && isBeforeEnd(next) && records.size() < wanted;

@@ -23,6 +23,7 @@ import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.changelog.ArchiveCheckpoint;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.changelog.ChangeLogs;
+import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.changelog.LogRecord;
 import io.stillpoint.engine.changelog.Sequencer;
 import io.stillpoint.engine.changelog.stream.StreamReader;
@@ -513,7 +514,23 @@ class ChangeLogTest {
   void fillsShortPageWithUnsequencedWrites() {
     appendChunks(1);
     put("b", 1);
+    AtomicInteger calls = countCalls();
     assertEquals(2, firstPage().size());
+    assertEquals(7, calls.get(), "outbox, head, old chunk, two scans, commit, new chunk");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void catchesUpFromHeadThatAnotherServerHasReplaced(boolean writesAgain) {
+    put("a", 1);
+    LogHead outdated = log.head();
+    new Sequencer(InstantSource.system()).catchUp(log, deadline());
+    if (writesAgain) {
+      put("b", 1);
+    }
+    LogHead reached = sequencer.catchUpFrom(log, outdated, deadline()).orElseThrow();
+    assertEquals(writesAgain ? 2 : 1, records().size());
+    assertEquals(log.head().end(), reached.end());
   }
 
   /** Removals are the most work, because of their deletion notes. */
