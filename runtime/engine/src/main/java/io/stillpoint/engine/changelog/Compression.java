@@ -15,20 +15,22 @@ final class Compression {
 
   private Compression() {}
 
-  /** Returns the compressed bytes, or empty unless they are at most half as long. */
+  /**
+   * Returns the compressed bytes, or empty unless they save a quarter, as even random text does.
+   */
   static Optional<ByteBuffer> deflate(byte[] plain) {
     boolean promising =
         plain.length >= MIN_BYTES
-            && (plain.length <= 2 * SAMPLE_BYTES || halve(plain, SAMPLE_BYTES).isPresent());
-    return promising ? halve(plain, plain.length) : Optional.empty();
+            && (plain.length <= 2 * SAMPLE_BYTES || shrink(plain, SAMPLE_BYTES).isPresent());
+    return promising ? shrink(plain, plain.length) : Optional.empty();
   }
 
-  private static Optional<ByteBuffer> halve(byte[] plain, int length) {
+  private static Optional<ByteBuffer> shrink(byte[] plain, int length) {
     Deflater deflater = new Deflater(Deflater.BEST_SPEED);
     try {
       deflater.setInput(plain, 0, length);
       deflater.finish();
-      ByteBuffer out = ByteBuffer.allocate(length / 2);
+      ByteBuffer out = ByteBuffer.allocate(length - length / 4);
       deflater.deflate(out);
       return deflater.finished() ? Optional.of(out.flip()) : Optional.empty();
     } finally {
