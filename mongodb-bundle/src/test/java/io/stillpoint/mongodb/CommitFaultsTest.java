@@ -207,7 +207,7 @@ class CommitFaultsTest extends TableFixture {
     CompletableFuture<Void> queued = new CompletableFuture<>();
     onCommand = command -> queued.join();
     var first =
-        List.of(begin(storage, deadline(), insert("x")), begin(storage, deadline(), insert("y")));
+        IntStream.range(0, 4).mapToObj(i -> begin(storage, deadline(), insert("x" + i))).toList();
     var winner = begin(storage, deadline(), insert("a"));
     var invalid =
         begin(
@@ -226,7 +226,7 @@ class CommitFaultsTest extends TableFixture {
         storage
             .diagnostics()
             .gauges()
-            .contains(new Gauge("write_transactions", 3, "Write transactions")));
+            .contains(new Gauge("write_transactions", 5, "Write transactions")));
   }
 
   /**

@@ -41,6 +41,9 @@ final class GroupCommitter {
   /** The cost of a change apart from its key and value, which limits the changes in a group. */
   private static final long CHANGE_OVERHEAD_BYTES = 256;
 
+  /** One for each round trip of a transaction, so that a group can start on every trip. */
+  private static final int TRANSACTIONS_IN_FLIGHT = 4;
+
   /** A two-phase commit costs each shard as much as dozens of writes, so its groups are larger. */
   private static final RequestBatcher.Policy CROSS_SHARD_POLICY =
       new RequestBatcher.Policy(512, 256, Duration.ofSeconds(1));
@@ -71,8 +74,7 @@ final class GroupCommitter {
     this.tables = tables;
     this.keyQueues = keyQueues;
     this.contended = contended;
-    batcher =
-        new RequestBatcher<>(GroupedRequest.GROUPS_IN_FLIGHT, database.calls(), this::execute);
+    batcher = new RequestBatcher<>(TRANSACTIONS_IN_FLIGHT, database.calls(), this::execute);
     crossShardBatcher =
         new RequestBatcher<>(
             GroupedRequest.GROUPS_IN_FLIGHT,
