@@ -54,6 +54,14 @@ final class PostgresJobs implements JobQueue {
       " WHERE id = ? AND state = 'CLAIMED' AND token = ? AND epoch = " + FencingTokens.EPOCH;
 
   /**
+   * Finds a job's row by a backward index scan (NET-2). A trigger saves many checkpoints a second,
+   * and a forward scan would visit all that an old snapshot retains. The condition can miss a row
+   * that changes concurrently, so a miss must be confirmed without it.
+   */
+  private static final String AND_NEWEST_VERSION =
+      " AND ctid = (SELECT ctid FROM jobs WHERE id BETWEEN ? AND ? ORDER BY id DESC LIMIT 1)";
+
+  /**
    * Deletes old DONE jobs and their actions. A DONE job has no owner, so no action can be added
    * concurrently.
    */
@@ -115,17 +123,24 @@ final class PostgresJobs implements JobQueue {
   @Override
   public ClaimStatus checkpoint(
       FencingToken token, Bytes progress, Duration lease, Deadline deadline) {
+    String update =
+        "UPDATE jobs SET progress = ?, due = " + NOW_PLUS_MILLIS + WHERE_TOKEN_IS_CURRENT;
+    String returning = " RETURNING cancelled";
+    SqlSession.SqlFunction<ResultSet, ClaimStatus> status =
+        row -> row.getBoolean(1) ? ClaimStatus.CANCELLED : ClaimStatus.HELD;
+    long millis = lease.toMillis();
+    String id = token.subject();
     return writeOne(
             deadline,
-            "UPDATE jobs SET progress = ?, due = "
-                + NOW_PLUS_MILLIS
-                + WHERE_TOKEN_IS_CURRENT
-                + " RETURNING cancelled",
-            row -> row.getBoolean(1) ? ClaimStatus.CANCELLED : ClaimStatus.HELD,
+            update + AND_NEWEST_VERSION + returning,
+            status,
             progress,
-            lease.toMillis(),
-            token.subject(),
-            token.id())
+            millis,
+            id,
+            token.id(),
+            id,
+            id)
+        .or(() -> writeOne(deadline, update + returning, status, progress, millis, id, token.id()))
         .orElse(ClaimStatus.FENCED);
   }
 

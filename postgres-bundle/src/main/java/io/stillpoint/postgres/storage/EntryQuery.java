@@ -54,9 +54,16 @@ final class EntryQuery {
   /** The columns from {@code revision} to {@code transaction_id} in an entry's row. */
   private static final String NO_FENCE = "NULL::bigint, NULL::text, NULL::boolean, NULL::text";
 
-  /** Opens a subquery that renames a relation's columns. {@link StoredKey} explains p and d. */
-  private static final String FROM_STORED =
-      " FROM (SELECT p AS prefix, d AS digest, w AS write_id, v AS value FROM ";
+  /** Opens a subquery on a relation. {@link StoredKey} explains its columns p and d. */
+  private static final String SELECT_STORED = "(SELECT w AS write_id, v AS value FROM ";
+
+  /**
+   * Scans the index backward (NET-2). While an old snapshot is open, the index lists all versions
+   * of a row, and the current version is usually last. The condition on d must be a range, because
+   * the planner ignores the order after an equality. The limit also forces one index lookup per
+   * key, whatever the relation's statistics.
+   */
+  private static final String NEWEST_VERSION_FIRST = " ORDER BY d DESC LIMIT 1";
 
   /**
    * One requested entry.
@@ -167,10 +174,11 @@ final class EntryQuery {
     sql.append(
             "SELECT false, 0, " + NO_FENCE + ", write_id, CASE WHEN write_id <> ? THEN value END")
         .bind(RowStatements.encode(lookup.knownWriteId()))
-        .append(FROM_STORED)
+        .append(" FROM " + SELECT_STORED)
         .append(relation)
-        .append(") stored WHERE prefix = ? AND digest = ?")
+        .append(" WHERE p = ? AND d BETWEEN ? AND ?" + NEWEST_VERSION_FIRST + ") stored")
         .bind(lookup.key().prefix())
+        .bind(lookup.key().digest())
         .bind(lookup.key().digest());
   }
 
@@ -186,10 +194,12 @@ final class EntryQuery {
         .bindColumn(lookups, lookup -> lookup.key().digest())
         .append(" unnest(?::bytea[]) AS known_write_id) wanted,")
         .bindColumn(lookups, lookup -> RowStatements.encode(lookup.knownWriteId()))
-        .append(" LATERAL (SELECT write_id, value" + FROM_STORED)
+        .append(" LATERAL " + SELECT_STORED)
         .append(relation)
-        // OFFSET 0 forces one index lookup per key, whatever the relation's statistics.
-        .append(") stored WHERE prefix = wanted.prefix AND digest = wanted.digest OFFSET 0) found");
+        .append(
+            " WHERE p = prefix AND d BETWEEN digest AND digest"
+                + NEWEST_VERSION_FIRST
+                + ") stored");
   }
 
   /** Reads the result of the statement from {@link #appendTo}. */

@@ -1,6 +1,7 @@
 package io.stillpoint.postgres.storage;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
@@ -65,6 +66,10 @@ final class TestTable implements AutoCloseable {
 
   StorageEngine storage() {
     return running.instance.storage();
+  }
+
+  JobQueue jobs() {
+    return running.instance.coordination().jobs();
   }
 
   Change put(EntryKey key) {
