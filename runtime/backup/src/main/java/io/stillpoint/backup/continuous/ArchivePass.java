@@ -231,6 +231,7 @@ final class ArchivePass {
     String folder = previous.archive().dataFolder();
     LogEnd end = withLog(this::sequence);
     Deadline until = Deadline.after(LOG_SLICE);
+    long firstChunk = nextChunk;
     FileChain extended = chain;
     while (true) {
       caughtUp = withLog(log -> readChanges(log, end));
@@ -245,6 +246,10 @@ final class ArchivePass {
     }
     extended = extended.append(store::put, folder, changes);
     uploads.forEach(Stages::await);
+    // A rollback can spare the checkpoint. The log then reuses the numbers of chunks just read.
+    if (nextChunk > firstChunk && !withLog(log -> log.reaches(end.head().end()))) {
+      throw new TransientException("The table's database was rolled back during the pass.");
+    }
     return extended;
   }
 

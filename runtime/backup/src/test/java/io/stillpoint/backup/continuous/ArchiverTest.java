@@ -7,14 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.files.Fork;
 import io.stillpoint.backup.files.ItemSource;
@@ -70,9 +73,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -122,6 +127,7 @@ class ArchiverTest {
   @TempDir private Path folder;
   private BackupStores stores;
   private Archiver archiver;
+  private Runnable afterNextChunkRead = () -> {};
 
   /** The items that the table had at a restorable time. */
   private record Point(Archive archive, Set<Map<String, AttributeValue>> items) {}
@@ -132,7 +138,7 @@ class ArchiverTest {
     backends
         .services()
         .addStorage(
-            backend.storage(),
+            backend.around("range", this::readRange).storage(),
             Map.of(
                 BackendProperties.INSTANCE,
                 "local",
@@ -421,6 +427,43 @@ class ArchiverTest {
     assertNotEquals(first.archive().id(), second.archive().id(), "[DDB-6/fork]");
     assertRestores(first);
     assertRestores(second);
+  }
+
+  /** The checkpoint survives this rollback, and the log then uses a chunk's number again. */
+  @Test
+  @Tag("BKP-12")
+  void archivesWritesThatFollowRollbackDuringPass() {
+    archive();
+    TableRevision table = logs.withLog(TABLE, log -> log.table().at());
+    KeyRange all = new KeyRange.OfSpace(null, null);
+    List<Entry> earlierLog =
+        logs.withLog(TABLE, log -> log.range(Spaces.STREAM, all, 10, Fetch.VALUES).entries());
+    writeToLog(1, "lost");
+    afterNextChunkRead =
+        () -> {
+          backend.storage().load(table, Spaces.STREAM, earlierLog, TableData.defaultDeadline());
+          writeToLog(1, "after the rollback");
+        };
+
+    assertThrows(TransientException.class, archiver::runPass);
+
+    assertRestores(archive());
+  }
+
+  private void writeToLog(int key, String value) {
+    write(key, value);
+    logs.withLog(TABLE, log -> logs.sequencer().catchUp(log, TableData.defaultDeadline()));
+  }
+
+  private Object readRange(Object[] arguments, Supplier<Object> real) {
+    CompletionStage<?> page = (CompletionStage<?>) real.get();
+    if (((RangeRequest) arguments[0]).space() == Spaces.STREAM) {
+      Stages.await(page);
+      Runnable hook = afterNextChunkRead;
+      afterNextChunkRead = () -> {};
+      hook.run();
+    }
+    return page;
   }
 
   @Test
