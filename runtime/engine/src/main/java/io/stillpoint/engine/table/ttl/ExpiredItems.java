@@ -41,7 +41,7 @@ final class ExpiredItems {
 
   record ReadFailed(StorageException cause, Duration readTime) implements Outcome {}
 
-  record DeleteFailed(RuntimeException cause, long oldestExpiry) implements Outcome {}
+  record DeleteFailed(RuntimeException cause, Page page) implements Outcome {}
 
   private final TableAccess access;
   private final ItemWriter writer;
@@ -91,7 +91,7 @@ final class ExpiredItems {
         clockCheck.requirePlausible(Instant.ofEpochSecond(now));
         deletes.run(batch.size(), () -> expire(table.definition().key(), batch, now));
       } catch (RuntimeException e) {
-        return new DeleteFailed(e, ExpiryIndex.expiryOf(batch.get(0)));
+        return new DeleteFailed(e, page);
       }
     }
     return new Deleted(page, readTime);

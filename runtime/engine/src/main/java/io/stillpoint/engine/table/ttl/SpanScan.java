@@ -53,7 +53,7 @@ final class SpanScan {
     return remaining.stream().limit(max).toList();
   }
 
-  /** Takes the outcome of a batch. A part that has failed is left to a later scan. */
+  /** Takes the outcome of a batch. What has failed is left to a later scan. */
   void record(Part part, ExpiredItems.Outcome outcome) {
     remaining.remove(part);
     if (outcome instanceof ExpiredItems.Deleted batch) {
@@ -67,7 +67,12 @@ final class SpanScan {
       recordRead(part, failed.readTime());
       failedReads++;
     } else if (outcome instanceof ExpiredItems.DeleteFailed failed) {
-      oldestUndeleted = Math.min(oldestUndeleted, failed.oldestExpiry());
+      List<Entry> entries = failed.page().entries();
+      oldestUndeleted = Math.min(oldestUndeleted, ExpiryIndex.expiryOf(entries.get(0)));
+      // Every pass returns to this batch, so one damaged item must not hold up the later ones.
+      if (failed.page().more()) {
+        continueAfter(part, entries.get(entries.size() - 1));
+      }
     }
   }
 

@@ -73,10 +73,27 @@ class RereadingTest {
   void resumesAtFailedDeletionInsteadOfLeavingItToTheHistory() {
     RecentTimes recent = new RecentTimes(clock);
     SpanScan scan = new SpanScan(recent.beginPass(now));
-    scan.record(
-        scan.next(1).get(0), new ExpiredItems.DeleteFailed(new RuntimeException(), now - 900));
+    scan.record(scan.next(1).get(0), failedDeletion(now - 900));
     recent.endPass(finish(scan, Duration.ZERO));
     assertEquals(now - 900, recent.beginPass(now).from());
+  }
+
+  @Test
+  void movesPastFailedDeletionToTheRestOfItsShard() {
+    SpanScan scan = new SpanScan(history);
+    SpanScan.Part part = scan.next(1).get(0);
+
+    scan.record(part, failedDeletion(now - 900));
+
+    List<SpanScan.Part> remaining = scan.next(ExpiryIndex.SHARDS);
+    assertEquals(ExpiryIndex.SHARDS, remaining.size());
+    assertFalse(remaining.contains(part));
+  }
+
+  private static ExpiredItems.DeleteFailed failedDeletion(long expiry) {
+    Entry entry =
+        new Entry(ExpiryIndex.range(0, expiry, expiry + 1).first(), new WriteId(1, 1), Bytes.EMPTY);
+    return new ExpiredItems.DeleteFailed(new RuntimeException(), new Page(List.of(entry), true));
   }
 
   /**
