@@ -54,6 +54,12 @@ final class Committer {
   /** So many batches of one table are cheaper in a group of their own. */
   private static final int OWN_GROUP_SIZE = 4;
 
+  /**
+   * PostgreSQL's default for {@code max_locks_per_transaction}. Any group may take so many stripes,
+   * and all groups share as many again for each connection.
+   */
+  private static final int STRIPES_PER_CONNECTION = 64;
+
   private static final int SKIPS_BEFORE_WAITING = 2;
   private static final long MAX_RETRY_DELAY_MILLIS = 20;
 
@@ -67,6 +73,7 @@ final class Committer {
   private final Executor executor;
   private final Semaphore lockWaiters;
   private final Semaphore tableWaiters;
+  private final Semaphore spareStripes;
   private final RequestBatcher<PendingBatch> groups;
   private final RequestBatcher<PendingBatch> mixedGroups;
 
@@ -87,6 +94,7 @@ final class Committer {
     this.database = database;
     this.executor = executor;
     lockWaiters = new Semaphore(connections / 4);
+    spareStripes = new Semaphore(connections * STRIPES_PER_CONNECTION);
     tableWaiters = new Semaphore(connections / 3);
     groups = new RequestBatcher<>(Math.min(MAX_IN_FLIGHT, connections / 3), executor, this::write);
     mixedGroups =
@@ -95,7 +103,7 @@ final class Committer {
     largeBatches =
         new RequestBatcher<>(1, executor, group -> write(group, LockStripes.Mode.WHOLE_TABLE));
     blockedBatches =
-        new RequestBatcher<>(1, executor, group -> write(group, LockStripes.Mode.SKIP_BUSY));
+        new RequestBatcher<>(1, executor, group -> writeInParts(group, LockStripes.Mode.SKIP_BUSY));
   }
 
   /** Implements {@link io.stillpoint.api.storage.StorageEngine#commit} without blocking. */
@@ -172,12 +180,33 @@ final class Committer {
   private void write(List<PendingBatch> group) {
     if (group.get(0).batch().tables().size() == 1 && tableWaiters.tryAcquire()) {
       try {
-        write(group, LockStripes.Mode.WAIT_FOR_TABLE);
+        writeInParts(group, LockStripes.Mode.WAIT_FOR_TABLE);
       } finally {
         tableWaiters.release();
       }
     } else {
-      write(group, LockStripes.Mode.SKIP_BUSY);
+      writeInParts(group, LockStripes.Mode.SKIP_BUSY);
+    }
+  }
+
+  /**
+   * Halves a group until there are enough spare stripes, so that PostgreSQL's lock table does not
+   * fill. Waiting for them instead would let one blocked table hold up the others.
+   */
+  private void writeInParts(List<PendingBatch> group, LockStripes.Mode mode) {
+    int stripes = group.stream().mapToInt(PendingBatch::stripes).sum();
+    int needed = Math.max(0, stripes - STRIPES_PER_CONNECTION);
+    if (spareStripes.tryAcquire(needed)) {
+      try {
+        write(group, mode);
+      } finally {
+        spareStripes.release(needed);
+      }
+    } else if (group.size() == 1) {
+      write(group, mode);
+    } else {
+      writeInParts(group.subList(0, group.size() / 2), mode);
+      writeInParts(group.subList(group.size() / 2, group.size()), mode);
     }
   }
 

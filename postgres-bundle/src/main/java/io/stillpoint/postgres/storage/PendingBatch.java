@@ -80,6 +80,10 @@ final class PendingBatch implements RequestBatcher.Request {
     return outcome;
   }
 
+  int stripes() {
+    return stripes;
+  }
+
   /** Returns the mode in which the batch waits for its locks when it runs alone. */
   LockStripes.Mode waitingMode() {
     return LockStripes.Mode.waitingFor(stripes);

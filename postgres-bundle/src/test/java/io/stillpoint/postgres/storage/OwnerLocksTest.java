@@ -19,8 +19,11 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.support.concurrent.Stages;
 import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,6 +113,33 @@ class OwnerLocksTest {
       assertInstanceOf(CommitOutcome.Applied.class, repaired.join());
     }
     assertNotNull(readIndex(entry), "[NET-1/version] a delete removes only the expected version");
+  }
+
+  /** Four connections share 256 spare locks, which are too few for two such batches. */
+  @Test
+  void splitsGroupThatExceedsTheSpareLocks() throws Exception {
+    List<CompletableFuture<CommitOutcome>> commits = new ArrayList<>();
+    try (TestTable small = TestTable.withConnections(4);
+        Connection other = small.begin();
+        Statement sql = other.createStatement()) {
+      String items = Relation.items(small.table.id());
+      sql.execute("LOCK TABLE " + items);
+      for (String prefix : List.of("a", "b", "c", "d")) {
+        List<Change> puts =
+            IntStream.range(0, 200).mapToObj(i -> small.put(key(prefix + i))).toList();
+        Batch batch = new Batch(WriteId.fresh(), List.of(small.table.at()), puts);
+        commits.add(
+            small.storage().commit(batch, TestTable.defaultDeadline()).toCompletableFuture());
+      }
+      other.rollback();
+
+      commits.forEach(commit -> assertInstanceOf(CommitOutcome.Applied.class, commit.join()));
+      try (ResultSet transactions =
+          sql.executeQuery("SELECT count(DISTINCT xmin::text) FROM " + items)) {
+        transactions.next();
+        assertEquals(4, transactions.getInt(1));
+      }
+    }
   }
 
   /** Servers that compute different IDs would not exclude each other. */

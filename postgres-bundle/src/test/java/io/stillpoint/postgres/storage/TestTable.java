@@ -19,9 +19,12 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.LockWaits;
 import io.stillpoint.postgres.RunningInstance;
+import io.stillpoint.postgres.Settings;
 import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.catalog.StoredKey;
+import io.stillpoint.postgres.database.Address;
+import io.stillpoint.postgres.snapshot.StepListener;
 import io.stillpoint.support.concurrent.Stages;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -32,6 +35,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 
 /** Provides one table on a new instance, and external sessions that compete for its locks. */
 final class TestTable implements AutoCloseable {
@@ -46,7 +50,11 @@ final class TestTable implements AutoCloseable {
   }
 
   TestTable(Duration lease) {
-    running = RunningInstance.serving(TestAddresses.of(database).withSessionLease(lease));
+    this(address -> RunningInstance.serving(address.withSessionLease(lease)));
+  }
+
+  private TestTable(Function<Address, RunningInstance> start) {
+    running = start.apply(TestAddresses.of(database));
     Set<Integer> spaces = new HashSet<>(Spaces.FIXED);
     spaces.add(Spaces.FIRST_INDEX);
     table =
@@ -54,6 +62,15 @@ final class TestTable implements AutoCloseable {
             .create(
                 new NewTable(TableId.random(), "0", "Test", spaces, Bytes.utf8("v1")),
                 defaultDeadline());
+  }
+
+  static TestTable withConnections(int connections) {
+    return new TestTable(
+        address ->
+            RunningInstance.serving(
+                new Settings(
+                    "test", address, null, connections, connections, 1, Duration.ZERO, 64, null),
+                StepListener.NONE));
   }
 
   static Deadline defaultDeadline() {
