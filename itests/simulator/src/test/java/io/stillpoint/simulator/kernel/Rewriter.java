@@ -80,6 +80,7 @@ final class Rewriter {
   byte[] rewrite(byte[] original) {
     ClassNode type = new ClassNode();
     new ClassReader(original).accept(type, 0);
+    SmallLimits.apply(type);
     for (MethodNode method : type.methods) {
       for (AbstractInsnNode instruction : method.instructions.toArray()) {
         if (!readsClockAtLoading(method, instruction)) {
