@@ -4,15 +4,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.cassandra.CassandraInstance;
 import io.stillpoint.cassandra.CassandraInstances;
 import io.stillpoint.cassandra.cql.Interceptor;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.changelog.ChangeLogs;
+import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.fixtures.cassandra.CassandraTestServer;
+import io.stillpoint.fixtures.mongodb.MongoTestServer;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.mongodb.MongoInstance;
+import io.stillpoint.mongodb.MongoInstances;
+import io.stillpoint.mongodb.database.StepListener;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +42,21 @@ class StreamSwapTest {
 
   @Test
   void iteratorsSurviveSwapAndReturnEachChangeOnce() {
-    run(UnaryOperator.identity());
+    run(UnaryOperator.identity(), () -> {});
+  }
+
+  @Test
+  @Tag("slow")
+  void iteratorsSurviveSwapToMongo() {
+    String database = MongoTestServer.createDatabase();
+    try (MongoInstance mongo =
+        MongoInstances.open(
+            MongoInstances.settings(MongoTestServer.config("token", database)),
+            StepListener.NONE)) {
+      run(unused -> mongo.storage(), this::writeUntilHeadMoves);
+    } finally {
+      MongoTestServer.dropDatabase(database);
+    }
   }
 
   @Test
@@ -46,13 +67,13 @@ class StreamSwapTest {
         CassandraInstances.open(
             CassandraInstances.settings(CassandraTestServer.config("token", keyspace)),
             Interceptor.NONE)) {
-      run(unused -> cassandra.storage());
+      run(unused -> cassandra.storage(), this::writeUntilHeadMoves);
     } finally {
       CassandraTestServer.releaseKeyspace(keyspace);
     }
   }
 
-  private void run(UnaryOperator<StorageEngine> targetStorage) {
+  private void run(UnaryOperator<StorageEngine> targetStorage, Runnable beforeEachSwap) {
     try (TestBackend home = TestBackend.inMemory();
         TestBackend left = TestBackend.inMemory();
         TestBackend target = TestBackend.inMemory()) {
@@ -64,7 +85,7 @@ class StreamSwapTest {
         writer = second;
         List.of(first, second)
             .forEach(server -> server.setProperty("token", BackendProperties.PAUSE_BUDGET, 2_000L));
-        swapThereAndBack();
+        swapThereAndBack(beforeEachSwap);
       }
     }
   }
@@ -78,7 +99,27 @@ class StreamSwapTest {
     }
   }
 
-  private void swapThereAndBack() {
+  /** The way back reuses the first copy, which must then lose its outdated head. */
+  private synchronized void writeUntilHeadMoves() {
+    EntryKey before = sequence().key();
+    do {
+      String value = "filler-" + written.size();
+      writer.put(TABLE, 1, value);
+      written.add(value);
+    } while (sequence().key().equals(before));
+  }
+
+  private LogHead sequence() {
+    ChangeLogs logs = writer.control.changeLogs();
+    return logs.withLog(
+        writer.copyOn("left", TABLE).definition(),
+        log -> {
+          logs.sequencer().catchUp(log, Deadline.after(SwapServer.TIMEOUT));
+          return log.head();
+        });
+  }
+
+  private void swapThereAndBack(Runnable beforeEachSwap) {
     writer.create(TABLE);
     String arn =
         values(
@@ -100,8 +141,10 @@ class StreamSwapTest {
                       .formatted(arn, shard))));
     }
     List<String> read = new ArrayList<>();
+    beforeEachSwap.run();
     writer.swap(TABLE, "token");
     assertAllReadAfterCutover("token", iterators, read);
+    beforeEachSwap.run();
     long floor = raiseFloor("token");
     writer.swaps.back(SwapServer.ACCOUNT, List.of(TABLE));
     assertAllReadAfterCutover("left", iterators, read);
@@ -127,13 +170,14 @@ class StreamSwapTest {
       String instance, List<String> iterators, List<String> read) {
     writer.awaitSettled(TABLE);
     assertEquals(instance, writer.servedBy(TABLE));
-    iterators.replaceAll(
-        iterator -> {
-          String page = reader.client.ok("GetRecords", "{'ShardIterator':'" + iterator + "'}");
-          read.addAll(values("v':{'S", page));
-          return values("NextShardIterator", page).get(0);
-        });
+    iterators.replaceAll(iterator -> readToEnd(iterator, read));
     assertEquals(written, read, "[DDB-6/swap]");
+  }
+
+  private String readToEnd(String iterator, List<String> read) {
+    String page = reader.client.ok("GetRecords", "{'ShardIterator':'" + iterator + "'}");
+    String next = values("NextShardIterator", page).get(0);
+    return read.addAll(values("v':{'S", page)) ? readToEnd(next, read) : next;
   }
 
   private static List<String> values(String member, String json) {
