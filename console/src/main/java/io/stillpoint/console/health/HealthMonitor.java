@@ -50,6 +50,12 @@ public final class HealthMonitor implements Servers.HealthSource {
 
   private static final Duration OPERATOR_TIMEOUT = Duration.ofSeconds(30);
 
+  /**
+   * How long a check runs alone before the next starts. Thirty at once would take the processors
+   * from requests, and prolong the pause in which the JVM searches for deadlocks.
+   */
+  private static final Duration HEAD_START = Duration.ofMillis(10);
+
   private final Map<ServiceReference<HealthCheck>, Check> checks = new ConcurrentHashMap<>();
 
   private final ServiceComponentRuntime components;
@@ -125,11 +131,14 @@ public final class HealthMonitor implements Servers.HealthSource {
 
   private List<CheckResult> run(
       Predicate<List<String>> selected, Duration maxAge, Duration timeout) {
-    List<Probe.Reading<Result>> readings =
-        checks.values().stream()
-            .filter(check -> selected.test(check.tags()))
-            .map(check -> check.probe().read(maxAge))
-            .toList();
+    List<Probe.Reading<Result>> readings = new ArrayList<>();
+    for (Check check : checks.values()) {
+      if (selected.test(check.tags())) {
+        Probe.Reading<Result> reading = check.probe().read(maxAge);
+        readings.add(reading);
+        reading.awaitQuietly(HEAD_START);
+      }
+    }
     Deadline deadline = Deadline.after(timeout);
     Set<String> running = readings.stream().map(Probe.Reading::name).collect(Collectors.toSet());
     List<CheckResult> results = new ArrayList<>();

@@ -69,6 +69,15 @@ public final class Probe<T> {
 
   /** A running or finished read of the named probe. */
   public record Reading<T>(String name, Future<T> result) {
+    /** Waits until the read has ended in any way, but no longer than {@code limit}. */
+    public void awaitQuietly(Duration limit) {
+      try {
+        await(Deadline.after(limit));
+      } catch (AdminException ignored) {
+        // The caller learns the outcome from a later await.
+      }
+    }
+
     /**
      * Waits for the value. The read continues after a timeout.
      *
