@@ -340,7 +340,11 @@ class RolloutIT {
     victim.start();
     command.get();
     victim.awaitServing("main");
-    awaitRollouts();
+    // A halted upgrade can leave the servers on different versions until it is repeated.
+    awaitOutput(
+        0,
+        "job:list; health:check",
+        output -> isSettled(output) || output.matches("(?s).*\ndeployment [^\n]*is halted.*"));
     if (deployment.local(0, "job:list").contains("is halted")) {
       assertTrue(arguments.contains("--upgrade-schema"), arguments);
       succeeds(deployment.local(0, "backend:update " + arguments));
@@ -430,12 +434,12 @@ class RolloutIT {
   }
 
   private static void awaitRollouts() throws Exception {
-    awaitOutput(
-        0,
-        "job:list; health:check",
-        output ->
-            !output.matches(
-                "(?s).*(rollout [^\n]*(queued|applying|reverting)|still declares|differ in).*"));
+    awaitOutput(0, "job:list; health:check", RolloutIT::isSettled);
+  }
+
+  private static boolean isSettled(String jobsAndHealth) {
+    return !jobsAndHealth.matches(
+        "(?s).*(rollout [^\n]*(queued|applying|reverting)|still declares|differ in).*");
   }
 
   private static void awaitHealthy() throws Exception {
