@@ -98,7 +98,7 @@ public final class Sequencer {
    * @return false if time ran out first
    */
   public boolean catchUp(ChangeLog log, Deadline until) {
-    return finishCatchUp(log, pass(log, null, null), until);
+    return finishCatchUp(log, pass(log), until);
   }
 
   /**
@@ -108,7 +108,7 @@ public final class Sequencer {
    * @return a head for reading the sequenced writes, or empty if time ran out first
    */
   public Optional<LogHead> catchUpFrom(ChangeLog log, LogHead known, Deadline until) {
-    SequencerPass.Result first = pass(log, known, null);
+    SequencerPass.Result first = pass(log, known, /* advanceTo= */ null);
     if (first.remaining() == SequencerPass.DRAINED && first.committed() != null) {
       return Optional.of(first.committed());
     }
@@ -127,7 +127,7 @@ public final class Sequencer {
         return false;
       }
       long before = remaining;
-      remaining = pass(log, null, null).remaining();
+      remaining = pass(log).remaining();
       if (remaining == before) {
         Wait.pause(RETRY_DELAY);
       }
@@ -141,9 +141,19 @@ public final class Sequencer {
    * @param atLeast a time that the log reaches even if the clock is behind it
    */
   public void advanceTime(ChangeLog log, Instant atLeast) {
-    pass(log, null, atLeast);
+    pass(log, /* known= */ null, atLeast);
   }
 
+  private SequencerPass.Result pass(ChangeLog log) {
+    return pass(log, /* known= */ null, /* advanceTo= */ null);
+  }
+
+  /**
+   * Runs a pass after those that this server has already queued.
+   *
+   * @param known the head to start from, or null to read it
+   * @param advanceTo the time that the log must reach, or null to leave an idle log unchanged
+   */
   private SequencerPass.Result pass(
       ChangeLog log, @Nullable LogHead known, @Nullable Instant advanceTo) {
     if (log.holder() != null) {
