@@ -40,6 +40,7 @@ record EnduranceBenchmark(WorkloadOptions options, Report report) {
   private static final String JAVA_OPTIONS = "-Xmx256m -XX:+ExitOnOutOfMemoryError";
   private static final int CLIENTS = 256;
   private static final int PERIODS = 12;
+  private static final List<String> INDEXES = List.of("byA", "byB");
   private static final Duration LAG_INTERVAL = Duration.ofSeconds(2);
 
   /** Lets the load catch up after the heap probe, which pauses the server. */
@@ -102,6 +103,8 @@ record EnduranceBenchmark(WorkloadOptions options, Report report) {
       }
       check("Failed puts: " + writes.failedAttempts() + " (goal 0)", writes.failedAttempts() == 0);
       check("The snapshot stayed open", backup.snapshotId().equals(snapshot));
+      backup.cancel();
+      awaitScans(table);
       checkData(table, writes, deliveries);
     }
   }
@@ -141,8 +144,7 @@ record EnduranceBenchmark(WorkloadOptions options, Report report) {
       Load.Period puts = load.nextPeriod();
       figures.put(Series.P99, puts.percentileMillis(99));
       figures.put(Series.HEAP, HeapProbe.liveBytes(server.pid()) / (double) (1 << 20));
-      figures.put(
-          Series.EXPIRING, Math.max(0.0, (double) table.countItems() - writes.lastingItemCount()));
+      figures.put(Series.EXPIRING, countExpiring(table, writes));
       periods.add(figures);
       report.line(
           "%6d %7.0f%s",
@@ -154,6 +156,17 @@ record EnduranceBenchmark(WorkloadOptions options, Report report) {
       Wait.pause(AFTER_PROBE);
     }
     return periods;
+  }
+
+  /** Returns NaN if the Scan fails. That misses a goal, but leaves the others to be measured. */
+  private double countExpiring(ProductionTable table, CheckedWrites writes)
+      throws InterruptedException {
+    try {
+      return Math.max(0.0, (double) table.countItems() - writes.lastingItemCount());
+    } catch (IOException e) {
+      check("Scan beside the snapshot: " + e.getMessage(), false);
+      return Double.NaN;
+    }
   }
 
   /** A lag that the server never reported is NaN, which does not level off. */
@@ -191,6 +204,27 @@ record EnduranceBenchmark(WorkloadOptions options, Report report) {
     }
   }
 
+  /** Scans can time out until PostgreSQL has discarded the rows that the snapshot retained. */
+  private void awaitScans(ProductionTable table) throws Exception {
+    long start = System.nanoTime();
+    Await.until("the table and its indexes can be scanned", () -> canScan(table));
+    report.line(
+        "Scans had succeeded %d s after the snapshot's end",
+        Duration.ofNanos(System.nanoTime() - start).toSeconds());
+  }
+
+  private static boolean canScan(ProductionTable table) throws InterruptedException {
+    try {
+      table.countItems();
+      for (String index : INDEXES) {
+        table.scan(json("'IndexName':'%s'", index));
+      }
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   private void checkData(ProductionTable table, CheckedWrites writes, Deliveries deliveries)
       throws Exception {
     Await.until(
@@ -215,7 +249,7 @@ record EnduranceBenchmark(WorkloadOptions options, Report report) {
         "Table '%s' has exactly the %d expected items"
             .formatted(table.name(), writes.lastingItemCount()),
         writes.matchesScan(table.scan(json("'ConsistentRead':true"))));
-    for (String index : List.of("byA", "byB")) {
+    for (String index : INDEXES) {
       check(
           "So has its index " + index,
           writes.matchesScan(table.scan(json("'IndexName':'%s'", index))));

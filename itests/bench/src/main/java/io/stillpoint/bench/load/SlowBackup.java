@@ -6,9 +6,13 @@ import io.stillpoint.bench.server.Shell;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Holds a snapshot open, by backing up a new table {@code bench} at one item a second. */
-public record SlowBackup(Shell shell) {
+public record SlowBackup(Shell shell, String job) {
+  private static final Pattern JOB_ID = Pattern.compile("\\d{14}-\\p{XDigit}{8}");
+
   /** More items than a backup reads ahead. It closes the snapshot once it has read them all. */
   private static final int SPARE_ITEMS = 20_000;
 
@@ -16,10 +20,21 @@ public record SlowBackup(Shell shell) {
     BenchTable.createTable(server.client());
     BenchTable.load(
         server.client(), (int) (SPARE_ITEMS + atLeast.toSeconds()) / BenchTable.PER_PARTITION);
-    server.shell().run("backup:create", "bench", "--rate=1", "--no-wait");
-    SlowBackup backup = new SlowBackup(server.shell());
+    String output =
+        String.join(" ", server.shell().run("backup:create", "bench", "--rate=1", "--no-wait"));
+    Matcher job = JOB_ID.matcher(output);
+    if (!job.find()) {
+      throw new IOException("backup:create named no job: " + output);
+    }
+    SlowBackup backup = new SlowBackup(server.shell(), job.group());
     Await.until("the backup has a snapshot", () -> backup.snapshotId().isPresent());
     return backup;
+  }
+
+  /** Cancels the backup, and waits until its snapshot is closed. */
+  public void cancel() throws Exception {
+    shell.run("job:cancel", job);
+    Await.until("the snapshot is closed", () -> snapshotId().isEmpty());
   }
 
   /** Returns the ID of the open snapshot, which changes if the backup starts over. */
