@@ -112,7 +112,25 @@ class TenantIsolationIT {
                     () -> tables.forEach(table -> attack(table, template))));
   }
 
+  @Test
+  void keepsTenantsApartAcrossASwap() throws Exception {
+    server.process.command("instance:add spare --backend sqlite path=spare.db");
+    String table = " shopS --account=" + SecuredServer.ACCOUNT;
+    for (String step : List.of("swap:start" + table + " --to spare", "swap:finish" + table)) {
+      server.process.command(step);
+      server.process.command("swap:status" + table + " --wait");
+      AttackTemplate.load().forEach(template -> assertAttacksDenied(shop, template));
+      shop.ok("tenant", "Query", "{" + OWN_QUERY + "}");
+    }
+  }
+
   private static void attack(SharedTable table, AttackTemplate template) {
+    assertAttacksDenied(table, template);
+    String response = table.ok(template.key(), template.operation(), template.legitimate());
+    assertFalse(response.contains("classified"), response);
+  }
+
+  private static void assertAttacksDenied(SharedTable table, AttackTemplate template) {
     table.resetItems();
     String before = table.items();
     assertFalse(template.attacks().isEmpty());
@@ -121,8 +139,6 @@ class TenantIsolationIT {
       assertEquals(DENIED, request.outcome(), request.body());
     }
     assertEquals(before, table.items());
-    String response = table.ok(template.key(), template.operation(), template.legitimate());
-    assertFalse(response.contains("classified"), response);
   }
 
   /**

@@ -22,6 +22,10 @@ public final class TestKeys {
     return ring(deployment, folder, Map.of());
   }
 
+  public static KeyRing ring(TestDeployment deployment, KeyFolder folder) {
+    return ring(deployment, folder, StartOptions.of(false, Map.of()));
+  }
+
   private static KeyRing ring(
       TestDeployment deployment, Path folder, Map<String, String> environment) {
     return ring(

@@ -10,6 +10,7 @@ import io.stillpoint.engine.access.KeyRole;
 import io.stillpoint.engine.deployment.signed.DeploymentRecord;
 import io.stillpoint.engine.dynamodb.auth.TestSignatures;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -139,6 +140,19 @@ class SessionLifeTest extends StsFixture {
     assertEquals("OK", server.read(session));
     assertEquals(ENDED, server.read(unseen));
     assertEquals("OK", join().read(assume(app, "shop")));
+  }
+
+  @Test
+  void isSealedWithTheNewKeyAfterAConfiguredRotation() throws IOException {
+    String old = "file:" + folders.resolve("s0/master.key");
+    String next = "file:" + Files.writeString(folders.resolve("next"), "n".repeat(44));
+    StsServer both = start(Map.of("masterKey", old, "newMasterKey", next));
+    assertEquals("OK", both.read(session));
+    both.ring.rotate(fingerprint -> List.of());
+    TestSignatures later = both.call(app, form("shop")).credentials();
+    StsServer restarted = start(Map.of("masterKey", next));
+    assertEquals("OK", restarted.read(later));
+    assertEquals(ENDED, restarted.read(session));
   }
 
   @Test

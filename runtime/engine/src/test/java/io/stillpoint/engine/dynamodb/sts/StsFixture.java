@@ -4,6 +4,7 @@ import io.stillpoint.engine.access.Grant;
 import io.stillpoint.engine.access.identity.TokenVerifier;
 import io.stillpoint.engine.access.identity.WebIdentities;
 import io.stillpoint.engine.admin.RoleDefinition;
+import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.dynamodb.auth.TestSignatures;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Role;
@@ -51,10 +52,15 @@ abstract class StsFixture {
   }
 
   private StsServer start() {
+    return start(Map.of());
+  }
+
+  StsServer start(Map<String, Object> settings) {
     StsServer started =
         new StsServer(
             engine,
             folders.resolve("s" + servers.size()),
+            new SettingsSource(settings),
             (token, issuers, deadline) -> identities.verify(token, issuers, deadline));
     servers.add(started);
     return started;

@@ -9,8 +9,8 @@ import io.stillpoint.engine.access.identity.WebIdentities;
 import io.stillpoint.engine.access.role.KnownRoles;
 import io.stillpoint.engine.access.role.RoleAdmin;
 import io.stillpoint.engine.access.session.Sessions;
-import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.deployment.masterkey.KeyFolder;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import io.stillpoint.engine.dynamodb.auth.SignatureAuthenticator;
 import io.stillpoint.engine.dynamodb.auth.TestSignatures;
@@ -78,9 +78,8 @@ final class StsServer implements AutoCloseable {
   private final SignatureAuthenticator authenticator;
   private final SecurityTokenService service;
 
-  StsServer(TestEngine engine, Path folder, WebIdentities identities) {
-    SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
-    ring = TestKeys.ring(engine.deployment, folder);
+  StsServer(TestEngine engine, Path folder, SettingsSource settings, WebIdentities identities) {
+    ring = TestKeys.ring(engine.deployment, KeyFolder.at(folder, settings));
     records = TestKeys.records(ring);
     records.markJoined();
     KnownRoles known = new KnownRoles(records, settings);
