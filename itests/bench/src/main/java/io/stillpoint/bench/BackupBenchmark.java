@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.bench.load.BenchTable;
 import io.stillpoint.bench.load.BulkLoader;
+import io.stillpoint.bench.load.Json;
 import io.stillpoint.bench.load.SlowBackup;
 import io.stillpoint.bench.load.Wrk;
 import io.stillpoint.bench.measure.Contender;
@@ -174,12 +175,9 @@ record BackupBenchmark(
   }
 
   private String backUp() throws Exception {
-    String arn =
-        member(
-            server
-                .client()
-                .call("CreateBackup", "{\"TableName\":\"bench\",\"BackupName\":\"bench\"}"),
-            "BackupArn");
+    String created =
+        server.client().call("CreateBackup", "{\"TableName\":\"bench\",\"BackupName\":\"bench\"}");
+    String arn = Json.values("BackupArn", created).get(0);
     await("DescribeBackup", "{\"BackupArn\":\"" + arn + "\"}", "\"ItemCount\":" + items + ",");
     return arn;
   }
@@ -203,10 +201,6 @@ record BackupBenchmark(
       }
       TimeUnit.MILLISECONDS.sleep(50);
     }
-  }
-
-  private static String member(String json, String name) {
-    return json.replaceFirst(".*?\"" + name + "\":\"([^\"]*)\".*", "$1");
   }
 
   private Void runProgram(String name, String... arguments) throws Exception {

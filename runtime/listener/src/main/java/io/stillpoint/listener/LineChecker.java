@@ -5,15 +5,17 @@ import static io.netty.handler.codec.http.HttpConstants.HT;
 import static io.netty.handler.codec.http.HttpConstants.LF;
 import static io.netty.handler.codec.http.HttpConstants.SP;
 
-import io.netty.util.ByteProcessor;
+import io.netty.buffer.ByteBuf;
 
 /**
  * Checks the raw lines of one connection's requests: all bytes except those of the bodies. Netty
  * trims, skips or joins the offending bytes, so the decoded request no longer shows them. The
  * sections below are those of RFC 9112.
  */
-final class LineChecker implements ByteProcessor {
+final class LineChecker {
   private static final byte DEL = 0x7f;
+  private static final long EACH_BYTE = 0x0101_0101_0101_0101L;
+  private static final long TOP_BITS = 0x8080_8080_8080_8080L;
 
   /** One after the method, and one after the target. */
   private static final int SPACES_IN_REQUEST_LINE = 2;
@@ -34,11 +36,25 @@ final class LineChecker implements ByteProcessor {
     spaces = 0;
   }
 
-  @Override
-  public boolean process(byte next) {
-    valid &= accepts(next);
-    previous = next;
-    return valid;
+  /** Checks the next bytes, up to but not including the index {@code to}. */
+  void check(ByteBuf input, int from, int to) {
+    for (int start = from; start < to && valid; start += Long.BYTES) {
+      int end = Math.min(start + Long.BYTES, to);
+      // Signatures and session tokens are long, and of such a run only the first byte matters.
+      if (end - start == Long.BYTES && isAllVisible(input.getLong(start))) {
+        end = start + 1;
+      }
+      for (int at = start; at < end; at++) {
+        byte next = input.getByte(at);
+        valid &= accepts(next);
+        previous = next;
+      }
+    }
+  }
+
+  /** Returns whether each of eight bytes lies between SP and DEL. Any other sets a top bit. */
+  private static boolean isAllVisible(long bytes) {
+    return (((bytes - (SP + 1) * EACH_BYTE) | (bytes + EACH_BYTE)) & TOP_BITS) == 0;
   }
 
   private boolean accepts(byte next) {

@@ -67,7 +67,7 @@ public final class RequestDecoder extends HttpRequestDecoder {
     super.decode(context, input, out);
     // ByteToMessageDecoder empties the list before each step.
     if (out.isEmpty() || !isBodyData(out.get(0))) {
-      input.forEachByte(start, input.readerIndex() - start, lines);
+      lines.check(input, start, input.readerIndex());
     }
     if (out.isEmpty()) {
       return;

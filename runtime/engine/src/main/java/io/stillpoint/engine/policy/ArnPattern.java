@@ -3,6 +3,7 @@ package io.stillpoint.engine.policy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Matches each of an ARN's six segments separately. Only the last, the resource, can have colons. A
@@ -25,6 +26,9 @@ final class ArnPattern implements Predicate<String> {
 
   private final List<Wildcard> segments = new ArrayList<>();
 
+  /** Most requests repeat an ARN. Threads may race here, since every value is a match. */
+  private @Nullable String lastMatch;
+
   private ArnPattern(String pattern) {
     for (String segment : pattern.split(":", SEGMENTS)) {
       segments.add(new Wildcard(segment));
@@ -36,7 +40,7 @@ final class ArnPattern implements Predicate<String> {
    * compared.
    */
   static Predicate<String> compile(String pattern) {
-    return Wildcard.quote(pattern).equals(pattern) ? pattern::equals : new ArnPattern(pattern);
+    return Wildcard.isLiteral(pattern) ? pattern::equals : new ArnPattern(pattern);
   }
 
   static void requireArn(Element element) {
@@ -50,6 +54,16 @@ final class ArnPattern implements Predicate<String> {
 
   @Override
   public boolean test(String arn) {
+    if (!arn.equals(lastMatch)) {
+      if (!matchesSegments(arn)) {
+        return false;
+      }
+      lastMatch = arn;
+    }
+    return true;
+  }
+
+  private boolean matchesSegments(String arn) {
     int last = segments.size() - 1;
     int from = 0;
     for (int i = 0; i < last; i++) {

@@ -64,7 +64,7 @@ record ConditionParser(Effect effect, LocalResources local, Function<Element, Te
       case "StringEquals" -> string(value -> value.asText(text -> text::equals));
       case "StringEqualsIgnoreCase" ->
           string(value -> value.asText(text -> text::equalsIgnoreCase));
-      case "StringLike" -> string(value -> value.asPattern(text -> new Wildcard(text)::matches));
+      case "StringLike" -> string(value -> value.asPattern(Wildcard::compile));
       case "ArnEquals", "ArnLike" -> new Syntax<>(ValueType.STRING, this::arn);
       case "Bool" -> new Syntax<>(ValueType.BOOLEAN, this::bool);
       case "BinaryEquals" -> constant(ValueType.BINARY, bytes -> bytes::equals);

@@ -97,12 +97,18 @@ record Template(List<Part> parts) {
       UnaryOperator<String> encodePlain,
       UnaryOperator<String> encodeLiteral,
       Function<String, Predicate<String>> test) {
+    List<Part> encoded =
+        parts.stream()
+            .map(
+                part ->
+                    part instanceof Plain plain ? new Plain(encodePlain.apply(plain.text())) : part)
+            .toList();
     Operand<String> operand =
         context -> {
           StringBuilder text = new StringBuilder();
-          for (Part part : parts) {
+          for (Part part : encoded) {
             if (part instanceof Plain plain) {
-              text.append(encodePlain.apply(plain.text()));
+              text.append(plain.text());
             } else if (part instanceof Escape escape) {
               text.append(encodeLiteral.apply(escape.text()));
             } else if (part instanceof Variable variable) {

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,9 +37,26 @@ final class Wildcard {
     }
   }
 
+  /**
+   * Returns a test of whole texts. Cheap for a prefix, which a variable yields for each request.
+   */
+  static Predicate<String> compile(String pattern) {
+    if (pattern.endsWith("*")) {
+      String prefix = pattern.substring(0, pattern.length() - 1);
+      if (isLiteral(prefix)) {
+        return text -> text.startsWith(prefix);
+      }
+    }
+    return new Wildcard(pattern)::matches;
+  }
+
+  static boolean isLiteral(String pattern) {
+    return pattern.indexOf('*') < 0 && pattern.indexOf('?') < 0 && pattern.indexOf('\\') < 0;
+  }
+
   /** Returns a pattern that matches only this text. */
   static String quote(String text) {
-    return quoteBackslashes(text).replace("*", "\\*").replace("?", "\\?");
+    return isLiteral(text) ? text : quoteBackslashes(text).replace("*", "\\*").replace("?", "\\?");
   }
 
   /** Converts a policy's pattern, in which a backslash is an ordinary character. */

@@ -23,6 +23,8 @@ class WildcardTest {
           text.matches(pattern.replace("?", ".").replace("*", ".*")),
           new Wildcard(pattern).matches("a" + text + "a", 1, 1 + text.length()),
           "[IAM-1/wildcard] " + pattern + " on " + text);
+      assertEquals(
+          new Wildcard(pattern).matches(text), Wildcard.compile(pattern).test(text), pattern);
     }
   }
 
