@@ -42,6 +42,10 @@
       <artifactId>org.apache.felix.healthcheck.api</artifactId>
     </dependency>
     <dependency>
+      <groupId>software.amazon.event.ruler</groupId>
+      <artifactId>event-ruler</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

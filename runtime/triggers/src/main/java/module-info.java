@@ -2,6 +2,7 @@
 @org.jspecify.annotations.NullMarked
 module io.stillpoint.triggers {
   requires transitive io.stillpoint.engine;
+  requires event.ruler;
   requires io.stillpoint.format;
   requires io.stillpoint.protocol;
   requires io.stillpoint.server;
