@@ -11,6 +11,11 @@ import java.util.List;
 final class DynamoDbLocalFlags {
   private DynamoDbLocalFlags() {}
 
+  /** Returns whether the flags show that the server's clients expect DynamoDB Local. */
+  static boolean replacesLocal(String... args) {
+    return List.of(args).contains("-inMemory") || List.of(args).contains("-sharedDb");
+  }
+
   static String[] translate(String... args) throws LaunchException {
     List<String> translated = new ArrayList<>();
     for (String arg : args) {

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
  * @param data the data folder, if one was given
  * @param inMemory whether to use a temporary folder and keep tables in memory
  * @param instantTables whether table operations respond only once their effect is complete
+ * @param replacesLocal whether DynamoDB Local's {@code -inMemory} or {@code -sharedDb} was given
  * @param noAuth whether to serve unsigned requests on any address
  * @param dev whether this is a development server, which is also in memory and has instant tables
  * @param seed the folder of the tables to load at the start
@@ -33,6 +34,7 @@ record Invocation(
     Optional<Path> data,
     boolean inMemory,
     boolean instantTables,
+    boolean replacesLocal,
     boolean noAuth,
     boolean dev,
     Optional<Path> seed,
@@ -92,6 +94,7 @@ record Invocation(
     return new Invocation(
         Verb.EXEC,
         data,
+        false,
         false,
         false,
         false,

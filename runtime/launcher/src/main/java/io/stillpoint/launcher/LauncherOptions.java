@@ -218,6 +218,7 @@ final class LauncherOptions {
         Optional.ofNullable(options.data),
         options.inMemory || options.dev,
         options.instantTables || options.dev,
+        DynamoDbLocalFlags.replacesLocal(args),
         options.noAuth,
         options.dev,
         Optional.ofNullable(options.seed),

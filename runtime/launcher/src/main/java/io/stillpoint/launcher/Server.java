@@ -178,6 +178,7 @@ final class Server {
         .ifPresent(origins -> settings.put("stillpoint.http.corsOrigins", origins));
     invocation.monitoring().addTo(settings);
 
+    settings.put(Development.DYNAMODB_LOCAL, Boolean.toString(invocation.replacesLocal()));
     settings.put(Readiness.NO_AUTH, Boolean.toString(invocation.noAuth()));
     settings.put(Development.ENABLED, Boolean.toString(invocation.dev()));
     signInToken.ifPresent(token -> settings.put(Development.SIGN_IN_TOKEN, token));

@@ -6,7 +6,6 @@ import static io.stillpoint.support.config.SettingTypes.matching;
 import static io.stillpoint.support.config.SettingTypes.pemPath;
 
 import io.netty.util.NetUtil;
-import io.stillpoint.server.config.Development;
 import io.stillpoint.support.config.Setting;
 import io.stillpoint.support.config.SettingType;
 import io.stillpoint.support.config.SettingValues;
@@ -43,7 +42,8 @@ public record Settings(
     int threads,
     Limits limits,
     @Nullable TlsFiles tls,
-    Set<String> corsOrigins) {
+    Set<String> corsOrigins,
+    Mode mode) {
   /** The PID of the configuration. */
   public static final String PID = "io.stillpoint.http";
 
@@ -136,7 +136,8 @@ public record Settings(
     SettingValues values = SCHEMA.read(configuration, property).requireValid();
     int threads = values.get(THREADS);
     List<String> hosts = new ArrayList<>(values.get(HOSTS));
-    if (Development.isEnabled(property)) {
+    Mode mode = Mode.of(property);
+    if (mode == Mode.DEVELOPMENT) {
       hosts.add("host.docker.internal");
     }
     Path dataFolder = Path.of(Objects.requireNonNullElse(property.apply("stillpoint.data"), ""));
@@ -148,7 +149,8 @@ public record Settings(
         threads == 0 ? Runtime.getRuntime().availableProcessors() : threads,
         Limits.parse(values),
         parseTls(values, dataFolder),
-        inLowerCase(values.get(CORS_ORIGINS)));
+        inLowerCase(values.get(CORS_ORIGINS)),
+        mode);
   }
 
   private static @Nullable TlsFiles parseTls(SettingValues values, Path dataFolder) {

@@ -35,6 +35,16 @@ public record DirectResponse(Response response, MediaType type, boolean close) {
     return new DirectResponse(new Response(200, body), MediaType.NONE, false);
   }
 
+  /** Returns the 400 that tools wait for: DynamoDB Local takes a probe for an unsigned request. */
+  public static DirectResponse healthyLocal() {
+    return json(
+        400,
+        DYNAMODB + "MissingAuthenticationToken",
+        "Stillpoint is ready. Call this endpoint with an AWS SDK or the AWS CLI.",
+        MediaType.JSON_1_0,
+        false);
+  }
+
   /** Returns DynamoDB's empty 413 for an oversized body. */
   public static DirectResponse tooLarge() {
     return new DirectResponse(new Response(413, Bytes.EMPTY), MediaType.NONE, true);

@@ -9,8 +9,8 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.AsciiString;
 import io.stillpoint.engine.request.ApiOperation;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,14 +58,14 @@ public final class RequestHead {
 
   /** Returns the response to send directly, or null if the request should go to the engine. */
   public static @Nullable DirectResponse check(
-      HttpRequest request, Predicate<String> hosts, Supplier<DirectResponse> health) {
+      HttpRequest request, Predicate<String> hosts, Function<HttpMethod, DirectResponse> health) {
     DirectResponse response = directResponse(request, hosts, health);
     boolean omitsBody = request.method().equals(HttpMethod.HEAD);
     return response != null && omitsBody ? response.withoutBody() : response;
   }
 
   private static @Nullable DirectResponse directResponse(
-      HttpRequest request, Predicate<String> hosts, Supplier<DirectResponse> health) {
+      HttpRequest request, Predicate<String> hosts, Function<HttpMethod, DirectResponse> health) {
     HttpHeaders headers = request.headers();
     DirectResponse response = checkHttp(request, headers);
     if (response == null) {
@@ -76,8 +76,9 @@ public final class RequestHead {
     }
     HttpMethod method = request.method();
     if (!method.equals(HttpMethod.POST)) {
-      return method.equals(HttpMethod.GET) && isRoot(request.uri())
-          ? health.get()
+      return (method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD))
+              && isRoot(request.uri())
+          ? health.apply(method)
           : DirectResponse.notAnApiRequest();
     }
     MediaType type = MediaType.of(request);

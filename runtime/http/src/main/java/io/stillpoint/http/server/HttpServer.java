@@ -1,7 +1,9 @@
 package io.stillpoint.http.server;
 
 import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpMethod;
 import io.stillpoint.engine.request.RequestHandler;
+import io.stillpoint.http.config.Mode;
 import io.stillpoint.http.config.Settings;
 import io.stillpoint.http.config.TlsFiles;
 import io.stillpoint.http.protocol.DirectResponse;
@@ -149,7 +151,8 @@ public final class HttpServer implements AutoCloseable {
             settings.threads(),
             changed.limits(),
             changed.tls(),
-            changed.corsOrigins());
+            changed.corsOrigins(),
+            settings.mode());
   }
 
   private void finishConnections() {
@@ -205,13 +208,21 @@ public final class HttpServer implements AutoCloseable {
     return handler.get();
   }
 
-  /** Returns the response to {@code GET /}, which load balancers use as a readiness probe. */
-  DirectResponse health() {
+  /**
+   * Answers {@code GET /} or {@code HEAD /}, with which balancers and tools probe for readiness.
+   */
+  DirectResponse health(HttpMethod method) {
+    boolean standard = settings.mode() == Mode.STANDARD;
+    if (standard && method.equals(HttpMethod.HEAD)) {
+      return DirectResponse.notAnApiRequest();
+    }
     RequestHandler engine = handler();
-    return engine != null && phase.get() == Phase.SERVING && engine.isReady()
-        ? DirectResponse.healthy(settings.region())
-        : DirectResponse.unavailable(
-            MediaType.JSON_1_0, "The server is not ready. Run health:check to see why.");
+    boolean ready = engine != null && phase.get() == Phase.SERVING && engine.isReady();
+    if (!ready) {
+      return DirectResponse.unavailable(
+          MediaType.JSON_1_0, "The server is not ready. Run health:check to see why.");
+    }
+    return standard ? DirectResponse.healthy(settings.region()) : DirectResponse.healthyLocal();
   }
 
   boolean isDraining() {

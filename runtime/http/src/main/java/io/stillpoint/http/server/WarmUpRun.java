@@ -3,6 +3,7 @@ package io.stillpoint.http.server;
 import io.stillpoint.engine.request.WarmUp;
 import io.stillpoint.engine.request.WarmUp.Sample;
 import io.stillpoint.engine.request.WarmUp.Script;
+import io.stillpoint.http.config.Mode;
 import io.stillpoint.http.config.Settings;
 import io.stillpoint.server.tls.ReloadingTls;
 import io.stillpoint.support.concurrent.Threads;
@@ -72,7 +73,8 @@ public final class WarmUpRun {
             endpoint.threads(),
             endpoint.limits(),
             endpoint.tls(),
-            Set.of());
+            Set.of(),
+            Mode.STANDARD);
     try (HttpServer server = new HttpServer(own, warmUp::handler, () -> Phase.STARTING)) {
       LOG.info("Warming up on {} while other servers serve the clients.", server.address());
       new WarmUpRun(warmUp, server).runClients(wanted);

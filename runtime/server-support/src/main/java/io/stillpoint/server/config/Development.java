@@ -21,6 +21,9 @@ public final class Development {
   /** The ID of the OSGi Condition that the launcher registers once that seed is loaded. */
   public static final String SEEDED = "stillpoint.seeded";
 
+  /** The framework property that is true with {@code -inMemory} or {@code -sharedDb}. */
+  public static final String DYNAMODB_LOCAL = "stillpoint.dynamodbLocal";
+
   private Development() {}
 
   public static boolean isEnabled(UnaryOperator<String> frameworkProperties) {
