@@ -1,7 +1,5 @@
 package io.stillpoint.backup;
 
-import static java.util.Objects.requireNonNull;
-
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupJob.Parameter;
 import io.stillpoint.backup.continuous.ContinuousBackups;
@@ -11,15 +9,13 @@ import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.BackupReader;
 import io.stillpoint.backup.files.ImportReader;
 import io.stillpoint.backup.files.ItemSource;
+import io.stillpoint.backup.files.LocalFiles;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.BackupStore.StoredObject;
-import io.stillpoint.backup.store.DirectoryStore;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.model.ImportFormat;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -87,7 +83,9 @@ final class ItemSources {
 
   private ItemSource openImport(BackupJob job) {
     String path = job.get(Parameter.PATH);
-    return path == null ? openBucketImport(job) : openLocalImport(job, Path.of(path));
+    return path == null
+        ? openBucketImport(job)
+        : LocalFiles.open(LocalFiles.decode(path), formatOf(job), job.table());
   }
 
   /** Opens the objects under a key prefix. The reader skips invalid items. */
@@ -107,25 +105,6 @@ final class ItemSources {
   private static boolean selectsFolderOf(StoredObject object, String prefix) {
     int fileNameStart = object.key().lastIndexOf('/') + 1;
     return prefix.length() <= fileNameStart;
-  }
-
-  /** Opens one file or a whole directory of this server. An invalid item fails the job. */
-  private ItemSource openLocalImport(BackupJob job, Path path) {
-    BackupStore parent = new DirectoryStore(requireNonNull(path.getParent()));
-    String name = String.valueOf(path.getFileName());
-    boolean directory = Files.isDirectory(path);
-    List<StoredObject> objects =
-        directory
-            ? parent.list(name + "/")
-            : parent.list(name).stream().filter(object -> object.key().equals(name)).toList();
-    requireFiles(objects, path.toString());
-    return new ImportReader(
-        parent,
-        objects,
-        /* useManifests= */ directory,
-        formatOf(job),
-        job.table(),
-        /* local= */ true);
   }
 
   private static void requireFiles(List<StoredObject> objects, String location) {

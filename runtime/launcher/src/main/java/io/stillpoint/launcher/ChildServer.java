@@ -6,11 +6,11 @@ import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.launcher.framework.Readiness;
 import io.stillpoint.launcher.framework.SeedClient;
 import io.stillpoint.launcher.framework.StartupProgress;
+import io.stillpoint.server.config.Development;
 import io.stillpoint.server.config.ServerKeys;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -27,8 +27,8 @@ import org.osgi.framework.BundleException;
  * #DONE}. A failure ends the process.
  *
  * <ul>
- *   <li>{@code open}, optionally with the URI of a seed folder, prepares a test. The answer has the
- *       endpoint.
+ *   <li>{@code open}, optionally with the URIs of a seed's files and folders, prepares a test. The
+ *       answer has the endpoint.
  *   <li>{@code reset} removes what a test has left. The next test gets another port, so that no
  *       client of this one reaches it.
  * </ul>
@@ -73,7 +73,7 @@ final class ChildServer {
         if (words[0].equals("reset")) {
           reset();
         } else if (words.length > 1) {
-          seeds.load(Path.of(URI.create(words[1])));
+          seeds.load(Development.decodeSeed(words[1]));
         }
         System.out.println(DONE + address);
       }

@@ -43,6 +43,10 @@ final class EnvironmentOptions {
     }
     List<String> options =
         new ArrayList<>(explicit.verb() == Invocation.Verb.START ? START_OPTIONS : List.of());
+    if (!explicit.seed().isEmpty()) {
+      // A repeated --seed would add to the variable instead of replacing it.
+      options.remove("seed");
+    }
     if (!explicit.inMemory()) {
       options.add("data");
       if (explicit.verb() == Invocation.Verb.START) {

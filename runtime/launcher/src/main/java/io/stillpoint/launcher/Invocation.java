@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * @param replacesLocal whether DynamoDB Local's {@code -inMemory} or {@code -sharedDb} was given
  * @param noAuth whether to serve unsigned requests on any address
  * @param dev whether this is a development server, which is also in memory and has instant tables
- * @param seed the folder of the tables to load at the start
+ * @param seed the files and folders of the tables to load at the start
  * @param pin the jar of a backend to pin before the start
  * @param port the endpoint port; 0 selects a free one
  * @param startTimeout how long the server may take to become ready; empty for no limit
@@ -37,7 +37,7 @@ record Invocation(
     boolean replacesLocal,
     boolean noAuth,
     boolean dev,
-    Optional<Path> seed,
+    List<Path> seed,
     Optional<Path> pin,
     OptionalInt port,
     Optional<String> host,

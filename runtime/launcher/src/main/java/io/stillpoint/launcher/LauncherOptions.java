@@ -96,9 +96,9 @@ final class LauncherOptions {
 
   @Option(
       names = "--seed",
-      paramLabel = "DIR",
-      description = "First create the missing tables of this folder, with their items.")
-  @Nullable Path seed;
+      paramLabel = "FILE|DIR",
+      description = "First create missing tables from templates and items. Can be repeated.")
+  List<Path> seed = new ArrayList<>();
 
   @Option(
       names = "--pin",
@@ -221,7 +221,7 @@ final class LauncherOptions {
         DynamoDbLocalFlags.replacesLocal(args),
         options.noAuth,
         options.dev,
-        Optional.ofNullable(options.seed),
+        List.copyOf(options.seed),
         Optional.ofNullable(options.pin),
         options.port == null ? OptionalInt.empty() : OptionalInt.of(options.port),
         Optional.ofNullable(options.host),
@@ -296,7 +296,7 @@ final class LauncherOptions {
   }
 
   private void checkDevelopment(boolean starting) throws LaunchException {
-    if (!starting && (dev || seed != null || cors != null)) {
+    if (!starting && (dev || !seed.isEmpty() || cors != null)) {
       throw usage("--dev, --seed and --cors apply only to start.");
     } else if ((dev || inMemory) && database != null) {
       throw usage(
@@ -308,8 +308,11 @@ final class LauncherOptions {
       throw usage("--dev is refused, because the environment supplies an access key.");
     } else if (!starting && pin != null) {
       throw usage("--pin applies only to start.");
-    } else if (seed != null && !Files.isDirectory(seed)) {
-      throw usage("--seed takes a folder, and '" + seed + "' is none.");
+    }
+    for (Path path : seed) {
+      if (path.toString().isEmpty() || !Files.exists(path)) {
+        throw usage("--seed takes a file or a folder, and '" + path + "' does not exist.");
+      }
     }
   }
 

@@ -182,9 +182,9 @@ final class Server {
     settings.put(Readiness.NO_AUTH, Boolean.toString(invocation.noAuth()));
     settings.put(Development.ENABLED, Boolean.toString(invocation.dev()));
     signInToken.ifPresent(token -> settings.put(Development.SIGN_IN_TOKEN, token));
-    invocation
-        .seed()
-        .ifPresent(seed -> settings.put(Development.SEED, seed.toAbsolutePath().toString()));
+    if (!invocation.seed().isEmpty()) {
+      settings.put(Development.SEED, Development.encodeSeed(invocation.seed()));
+    }
     return settings;
   }
 

@@ -5,8 +5,8 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
@@ -24,7 +24,7 @@ final class ServerPool implements AutoCloseable, Store.CloseableResource {
    */
   final class Lease implements AutoCloseable, Store.CloseableResource {
     private final ServerProcess server;
-    private final Set<Path> seeds = new HashSet<>();
+    private final Set<List<Path>> seeds = new HashSet<>();
     private boolean failed;
     private boolean closed;
 
@@ -33,10 +33,10 @@ final class ServerPool implements AutoCloseable, Store.CloseableResource {
     }
 
     /** Returns the endpoint, after loading a seed unless this lease has done so before. */
-    synchronized URI endpoint(Optional<Path> seed) {
+    synchronized URI endpoint(List<Path> seed) {
       try {
-        URI endpoint = server.open(seed.filter(folder -> !seeds.contains(folder)));
-        seed.ifPresent(seeds::add);
+        URI endpoint = server.open(seeds.contains(seed) ? List.of() : seed);
+        seeds.add(seed);
         return endpoint;
       } catch (IOException | InterruptedException e) {
         if (e instanceof InterruptedException) {

@@ -12,10 +12,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -71,8 +71,8 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /** Waits until the server serves, and has loaded a seed. Returns its endpoint. */
-  URI open(Optional<Path> seed) throws IOException, InterruptedException {
-    send("open" + seed.map(path -> " " + path.toUri()).orElse(""));
+  URI open(List<Path> seed) throws IOException, InterruptedException {
+    send("open" + seed.stream().map(path -> " " + path.toUri()).collect(Collectors.joining()));
     return awaitAnswer();
   }
 

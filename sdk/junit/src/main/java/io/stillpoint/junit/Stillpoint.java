@@ -31,8 +31,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(StillpointExtension.class)
 public @interface Stillpoint {
   /**
-   * A folder of tables and items to load first, as for the server's {@code --seed}, relative to the
-   * tests' working directory. Empty for none.
+   * The files and folders of tables and items to load first, as for the server's {@code --seed},
+   * relative to the tests' working directory. Empty for none.
    */
-  String seed() default "";
+  String[] seed() default {};
 }

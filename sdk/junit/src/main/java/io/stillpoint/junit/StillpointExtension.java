@@ -6,7 +6,7 @@ import java.lang.reflect.Modifier;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -83,8 +83,8 @@ final class StillpointExtension
       throw new ExtensionConfigurationException(
           "@Stillpoint supplies a URI or a String, not a " + type.getName() + ".");
     }
-    Optional<Path> seed =
-        Optional.of(annotation.seed()).filter(folder -> !folder.isEmpty()).map(Path::of);
+    List<Path> seed =
+        Stream.of(annotation.seed()).filter(path -> !path.isEmpty()).map(Path::of).toList();
     ServerPool pool =
         context
             .getRoot()

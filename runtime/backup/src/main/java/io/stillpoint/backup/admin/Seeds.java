@@ -5,21 +5,21 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Fills a server with the tables of a folder (DEV-1). Methods block and throw {@link
- * AdminException}. Thread-safe.
+ * Fills a server with the tables of a seed (DEV-1). Methods block and throw {@link AdminException}.
+ * Thread-safe.
  *
  * <p>The launcher cannot load this interface, and calls its methods by their names.
  */
 @org.osgi.annotation.versioning.ProviderType
 public interface Seeds {
   /**
-   * Creates the tables of a folder in the default account, except those that exist. Each has all
-   * its items or, after a failure, does not exist.
+   * Creates the tables of a seed in the default account, except those that exist. Each has all its
+   * items or, after a failure, does not exist.
    *
-   * @param folder an absolute path
-   * @return a sentence about each table
+   * @param paths the absolute paths of its files and folders
+   * @return a sentence about each table, and about all that was skipped
    */
-  List<String> load(Path folder);
+  List<String> load(List<Path> paths);
 
   /**
    * Deletes all tables with their streams, and loads the folder of {@code --seed} again, if any.

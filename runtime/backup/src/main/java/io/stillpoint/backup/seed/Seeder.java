@@ -4,8 +4,9 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.BackupJob;
 import io.stillpoint.backup.BackupService;
-import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.backup.admin.Seeds;
+import io.stillpoint.backup.files.LocalFiles;
+import io.stillpoint.backup.request.BackupOperations;
 import io.stillpoint.engine.admin.AccessKeys;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
@@ -56,7 +57,7 @@ public final class Seeder implements Seeds {
   private final FeatureHost host;
   private final TableOperations tables;
   private final BackupService service;
-  private final Backups backups;
+  private final BackupOperations backups;
   private final Jobs jobs;
   private final AccessKeys keys;
   private final RequestHandler requests;
@@ -67,7 +68,7 @@ public final class Seeder implements Seeds {
       @Reference FeatureHost host,
       @Reference TableOperations tables,
       @Reference BackupService service,
-      @Reference Backups backups,
+      @Reference BackupOperations backups,
       @Reference Jobs jobs,
       @Reference AccessKeys keys,
       @Reference RequestHandler requests) {
@@ -86,8 +87,14 @@ public final class Seeder implements Seeds {
   }
 
   @Override
-  public synchronized List<String> load(Path folder) {
-    return loadAll(SeedTable.readAll(folder), List.of());
+  public synchronized List<String> load(List<Path> paths) {
+    Seed seed = read(paths);
+    return loadAll(seed.tables(), seed.notes());
+  }
+
+  private Seed read(List<Path> paths) {
+    return Seed.read(
+        paths, request -> tables.withStreamAndTags(tables.define(ACCOUNT, request, null), request));
   }
 
   /** Tries every table, so that one bad file costs only its own. A failure includes all lines. */
@@ -145,10 +152,15 @@ public final class Seeder implements Seeds {
       awaitSettled(table.name());
       return "Created the empty table '" + table.name() + "'.";
     }
+    BackupJob plan =
+        backups
+            .planImport(ACCOUNT, table.request())
+            .with(BackupJob.Parameter.PATH, LocalFiles.encode(table.items()))
+            .with(BackupJob.Parameter.FORMAT, LocalFiles.BY_NAME.encode());
     String id =
-        backups.importTable(
-            new Backups.ImportRequest(
-                ACCOUNT, table.name(), table.items().get(), table.definition(), null, null));
+        service
+            .startLoading(plan, tables.place(table.name(), null, TableData.defaultDeadline()))
+            .id();
     JobSummary job = jobs.await(id, running -> true);
     if (job.stage() != JobState.Stage.COMPLETED) {
       throw new AdminException(job.problem().orElse("The import did not complete."));
@@ -180,8 +192,7 @@ public final class Seeder implements Seeds {
       throw new AdminException(
           "Only a lone server with --dev and without access keys can be reset. Nothing was changed.");
     }
-    String folder = context.getProperty(Development.SEED);
-    List<SeedTable> seed = folder == null ? List.of() : SeedTable.readAll(Path.of(folder));
+    List<SeedTable> seed = read(Development.seed(context::getProperty)).tables();
     return run(
         () -> {
           service

@@ -160,7 +160,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
   }
 
   private String await(StartupProgress progress) throws LaunchException, InterruptedException {
-    String seed = context.getProperty(Development.SEED);
+    List<Path> seed = Development.seed(context::getProperty);
     SeedClient seeds = new SeedClient(context);
     while (true) {
       long seen = changes();
@@ -171,10 +171,10 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
       State endpoint = endpoint();
       // Throws if the listener has failed. The probes of a waiting server depend on it.
       adminAddress(context);
-      if (seed != null && storage.ready() && engine.ready() && seeds.isAvailable()) {
-        loadSeed(seeds, Path.of(seed), progress).forEach(progress::report);
+      if (!seed.isEmpty() && storage.ready() && engine.ready() && seeds.isAvailable()) {
+        loadSeed(seeds, seed, progress).forEach(progress::report);
         seeds.announceLoaded();
-        seed = null;
+        seed = List.of();
       }
       if (storage.ready() && engine.ready() && endpoint.ready()) {
         return endpoint.text();
@@ -191,14 +191,14 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
   }
 
   /** Loads on another thread, so that this one can report the wait and enforce its limit. */
-  private List<String> loadSeed(SeedClient seeds, Path folder, StartupProgress progress)
+  private List<String> loadSeed(SeedClient seeds, List<Path> paths, StartupProgress progress)
       throws LaunchException, InterruptedException {
-    FutureTask<List<String>> loading = new FutureTask<>(() -> seeds.load(folder));
+    FutureTask<List<String>> loading = new FutureTask<>(() -> seeds.load(paths));
     Thread loader = Threads.start("stillpoint-seed", loading);
     try {
       while (!loading.isDone()) {
         requireActive();
-        progress.waitingFor("the seed " + folder + "; see job:list", ExitStatus.FAILED);
+        progress.waitingFor("the seed; see job:list", ExitStatus.FAILED);
         loader.join(StartupProgress.POLL_INTERVAL.toMillis());
       }
       return loading.get();

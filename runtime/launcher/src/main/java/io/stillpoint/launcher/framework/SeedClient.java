@@ -28,9 +28,9 @@ public record SeedClient(BundleContext context) {
     return reference().isPresent();
   }
 
-  /** Loads a folder, and returns a sentence about each table. */
-  public List<String> load(Path folder) throws LaunchException {
-    return ((List<?>) call("load", folder.toAbsolutePath())).stream().map(String::valueOf).toList();
+  /** Loads absolute paths, and returns a sentence about each table. */
+  public List<String> load(List<Path> paths) throws LaunchException {
+    return ((List<?>) call("load", paths)).stream().map(String::valueOf).toList();
   }
 
   public void reset() throws LaunchException {
@@ -49,11 +49,11 @@ public record SeedClient(BundleContext context) {
         FrameworkUtil.asDictionary(Map.of(Condition.CONDITION_ID, Development.SEEDED)));
   }
 
-  private Object call(String method, Path... arguments) throws LaunchException {
+  private Object call(String method, List<?>... arguments) throws LaunchException {
     ServiceReference<?> seeds =
         reference()
             .orElseThrow(() -> new LaunchException(ExitStatus.FAILED, "the engine is not running"));
-    Class<?>[] types = Collections.nCopies(arguments.length, Path.class).toArray(Class<?>[]::new);
+    Class<?>[] types = Collections.nCopies(arguments.length, List.class).toArray(Class<?>[]::new);
     try {
       return seeds
           .getBundle()

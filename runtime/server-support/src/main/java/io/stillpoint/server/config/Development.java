@@ -1,6 +1,11 @@
 package io.stillpoint.server.config;
 
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Names what the launcher tells the bundles about {@code --dev} and {@code --seed} (DEV-1).
@@ -15,8 +20,8 @@ public final class Development {
    */
   public static final String SIGN_IN_TOKEN = "stillpoint.dev.token";
 
-  /** The framework property with the absolute path of {@code --seed}, if that was given. */
-  public static final String SEED = "stillpoint.seed.folder";
+  /** The framework property from {@link #encodeSeed}. It is set only with {@code --seed}. */
+  public static final String SEED = "stillpoint.seed.paths";
 
   /** The ID of the OSGi Condition that the launcher registers once that seed is loaded. */
   public static final String SEEDED = "stillpoint.seeded";
@@ -25,6 +30,21 @@ public final class Development {
   public static final String DYNAMODB_LOCAL = "stillpoint.dynamodbLocal";
 
   private Development() {}
+
+  /** Returns the absolute paths of all {@code --seed} options, in order. */
+  public static List<Path> seed(UnaryOperator<String> frameworkProperties) {
+    String paths = frameworkProperties.apply(SEED);
+    return paths == null ? List.of() : decodeSeed(paths);
+  }
+
+  /** Returns one or more paths as URIs, separated by spaces. */
+  public static String encodeSeed(List<Path> paths) {
+    return paths.stream().map(path -> path.toUri().toString()).collect(Collectors.joining(" "));
+  }
+
+  public static List<Path> decodeSeed(String paths) {
+    return Stream.of(paths.split(" ")).map(URI::create).map(Path::of).toList();
+  }
 
   public static boolean isEnabled(UnaryOperator<String> frameworkProperties) {
     return Boolean.parseBoolean(frameworkProperties.apply(ENABLED));
