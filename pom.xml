@@ -129,6 +129,7 @@
     <aircompressor.version>2.0.3</aircompressor.version>
     <bucket4j.version>8.21.0</bucket4j.version>
     <fastcsv.version>4.1.0</fastcsv.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <ion.version>1.11.11</ion.version>
     <tink.version>1.24.0</tink.version>
     <awssdk.version>2.59.7</awssdk.version>
@@ -646,6 +647,11 @@
         <groupId>de.siegmar</groupId>
         <artifactId>fastcsv</artifactId>
         <version>${fastcsv.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>
         <groupId>com.amazon.ion</groupId>

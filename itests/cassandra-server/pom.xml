@@ -18,6 +18,7 @@
     <jackson.version>2.19.2</jackson.version>
     <logback.version>1.5.18</logback.version>
     <caffeine.version>3.1.8</caffeine.version>
+    <snakeyaml.version>2.1</snakeyaml.version>
   </properties>
 
   <dependencies>

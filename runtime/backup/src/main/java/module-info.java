@@ -5,6 +5,7 @@ module io.stillpoint.backup {
   requires transitive io.stillpoint.engine;
   requires aircompressor;
   requires com.amazon.ion;
+  requires com.fasterxml.jackson.core;
   requires com.google.crypto.tink;
   requires de.siegmar.fastcsv;
   requires io.stillpoint.format;
@@ -15,6 +16,7 @@ module io.stillpoint.backup {
   requires jdk.unsupported;
   requires org.apache.felix.healthcheck.api;
   requires org.slf4j;
+  requires org.yaml.snakeyaml;
   requires static org.apache.felix.framework;
   requires static org.jspecify;
   requires static org.osgi.annotation.bundle;

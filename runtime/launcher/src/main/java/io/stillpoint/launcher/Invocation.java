@@ -99,7 +99,7 @@ record Invocation(
         false,
         false,
         false,
-        Optional.empty(),
+        List.of(),
         Optional.empty(),
         OptionalInt.empty(),
         Optional.empty(),

@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CyclicBarrier;
@@ -105,7 +104,13 @@ class StillpointIT {
     private static final Set<URI> endpoints = new HashSet<>();
 
     @RepeatedTest(3)
-    void findsOnlyTheSeed(@Stillpoint(seed = "../../examples/cities/seed") URI endpoint)
+    void findsOnlyTheSeed(
+        @Stillpoint(
+                seed = {
+                  "../../examples/cities/seed/Cities.table.json",
+                  "../../examples/cities/seed/Cities.jsonl.gz"
+                })
+            URI endpoint)
         throws IOException {
       assertTrue(call(endpoint, "ListTables", "{}").endsWith("[\"Cities\"]}"));
       assertFalse(
@@ -142,7 +147,7 @@ class StillpointIT {
   /** Starts a server and dies without cleaning up. */
   static class Crash {
     public static void main(String[] args) throws Exception {
-      call(ServerProcess.start().open(Optional.empty()), "ListTables", "{}");
+      call(ServerProcess.start().open(List.of()), "ListTables", "{}");
       System.out.print(folders.iterator().next());
       System.out.flush();
       Runtime.getRuntime().halt(0);
