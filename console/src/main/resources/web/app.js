@@ -20,6 +20,8 @@ import { button, el, h, notice, render, withData } from './ui.js';
 
 const TICK_MILLIS = 100;
 
+const root = /** @type {HTMLElement} */ (document.getElementById('app'));
+
 /** A page polls the resources that it shows, and those in `reads`. An `ofTable` view serves #page/ACCOUNT/TABLE. */
 const PAGES = [
   { title: 'Overview', view: OverviewPage },
@@ -81,7 +83,7 @@ const pollVisible = () =>
 
 function update() {
   document.title = `${currentRoute().title} · Stillpoint`;
-  trackUse(() => render(frame(currentRoute()), document.getElementById('app')));
+  trackUse(() => render(frame(currentRoute()), root));
   pollVisible();
 }
 

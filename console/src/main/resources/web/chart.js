@@ -6,6 +6,9 @@ const MIN_SECONDS = 30;
 
 const cssValue = (name) => getComputedStyle(document.body).getPropertyValue(name).trim();
 
+/** @returns {[number, number]} */
+const timeRange = (first, last) => [Math.min(first, last - MIN_SECONDS), last];
+
 /**
  * Plots traffic over time. The properties are `label`, `points`, `series` (each with the `key` in a point, a `label`
  * and a CSS `color` variable), `format` for values, and `minScale`, the lowest maximum of the value axis.
@@ -13,15 +16,16 @@ const cssValue = (name) => getComputedStyle(document.body).getPropertyValue(name
 export class Chart extends Component {
   componentDidMount() {
     const { series, format, minScale } = this.props;
+    const frame = /** @type {HTMLElement} */ (this.base);
     const axis = { stroke: () => cssValue('--muted'), font: `11px ${cssValue('font-family')}`, ticks: { show: false } };
     const clock = (seconds) => new Date(seconds * 1000).toISOString().slice(11, 19);
     const pointAt = (hovered) => this.props.points.at(hovered ?? -1) ?? this.props.points.at(-1);
     this.plot = new uPlot({
-      width: this.base.clientWidth,
+      width: frame.clientWidth,
       height: HEIGHT,
       cursor: { y: false, drag: { x: false } },
       scales: {
-        x: { range: ({ data: [times] }) => [Math.min(times[0], times.at(-1) - MIN_SECONDS), times.at(-1)] },
+        x: { range: ({ data: [times] }) => timeRange(times[0], times.at(-1)) },
         y: { range: (plot, min, max) => [0, Math.max(minScale, max * 1.15)] },
       },
       axes: [
@@ -44,20 +48,21 @@ export class Chart extends Component {
           value: (plot, value, index, hovered) => format(pointAt(hovered)[key]),
         })),
       ],
-    }, this.columns(), this.base.firstChild);
-    this.observer = new ResizeObserver(() => this.plot.setSize({ width: this.base.clientWidth, height: HEIGHT }));
-    this.observer.observe(this.base);
+    }, this.columns(), /** @type {HTMLElement} */ (frame.firstChild));
+    this.observer = new ResizeObserver(() => this.plot?.setSize({ width: frame.clientWidth, height: HEIGHT }));
+    this.observer.observe(frame);
   }
 
   componentDidUpdate(previous) {
-    if (previous.points !== this.props.points) this.plot.setData(this.columns());
+    if (previous.points !== this.props.points) this.plot?.setData(this.columns());
   }
 
   componentWillUnmount() {
-    this.observer.disconnect();
-    this.plot.destroy();
+    this.observer?.disconnect();
+    this.plot?.destroy();
   }
 
+  /** @returns {uPlot.AlignedData} */
   columns() {
     const { points, series } = this.props;
     const times = points.map((point) => point.millis / 1000);

@@ -37,6 +37,7 @@ export class Form extends Component {
 
 const dataOption = (folder) => (folder ? ` --data '${folder.replaceAll("'", "'\\''")}'` : '');
 
+/** @param {{ cancel?: ?(() => void), title?: string, onSignedIn?: () => void }} props */
 export function SignIn({ cancel, title = 'Sign in', onSignedIn = () => {} }) {
   const submit = (fields) => signIn(fields.get('token')).then(onSignedIn);
   return h(Form, { title, action: 'Sign in', submit, cancel },
@@ -49,27 +50,31 @@ export const showSignIn = () => showDialog(h(SignIn, { onSignedIn: close }));
 
 /** Shows a dialog. Every dialog needs a session, so this asks to sign in first. */
 export class Modal extends Component {
+  get element() {
+    return /** @type {HTMLDialogElement} */ (this.base);
+  }
+
   componentDidMount() {
-    this.opener = document.activeElement;
-    this.base.showModal();
+    this.opener = /** @type {?HTMLElement} */ (document.activeElement);
+    this.element.showModal();
     // A form replaces its fields after a sign-in, and disables them while it works. Either drops the focus.
     this.observer = new MutationObserver(() => {
-      if (!this.base.contains(document.activeElement) || document.activeElement.matches(':disabled')) {
-        this.base.querySelector(':is(input, select, button):enabled')?.focus();
+      if (!this.element.contains(document.activeElement) || document.activeElement?.matches(':disabled')) {
+        /** @type {?HTMLElement} */ (this.element.querySelector(':is(input, select, button):enabled'))?.focus();
       }
     });
-    this.observer.observe(this.base, { subtree: true, childList: true, attributeFilter: ['disabled'] });
+    this.observer.observe(this.element, { subtree: true, childList: true, attributeFilter: ['disabled'] });
   }
 
   componentWillUnmount() {
-    this.observer.disconnect();
-    queueMicrotask(() => this.opener.focus({ preventScroll: true }));
+    this.observer?.disconnect();
+    queueMicrotask(() => this.opener?.focus({ preventScroll: true }));
   }
 
   render({ children }) {
-    const content = currentUser() || children.type === SignIn ? children : h(SignIn);
+    const content = currentUser() || children.type === SignIn ? children : h(SignIn, null);
     // Closing while an action runs would hide its error.
-    const onCancel = (event) => this.base.querySelector('fieldset:disabled') && event.preventDefault();
+    const onCancel = (event) => this.element.querySelector('fieldset:disabled') && event.preventDefault();
     return el('dialog', { onCancel, onClose: close, 'aria-labelledby': 'form-title' }, content);
   }
 }

@@ -35,7 +35,8 @@ export class Explainer extends Component {
   async submit(event) {
     event.preventDefault();
     if (this.state.busy) return;
-    const { sender, tags, claims, tls, ...texts } = Object.fromEntries(new FormData(event.target));
+    const fields = /** @type {Record<string, string>} */ (Object.fromEntries(new FormData(event.target)));
+    const { sender, tags, claims, tls, ...texts } = fields;
     const [account, role] = sender.split('/');
     const form = { ...texts, account, role, tags: assignments(tags), claims: assignments(claims), tls: Boolean(tls) };
     this.setState({ busy: true, explanation: null, error: null });

@@ -10,6 +10,7 @@ const ROOT_CAUSES = ['engine', 'instances'];
 const rank = (result) => 2 * SEVERITIES.indexOf(result.status) + (ROOT_CAUSES.includes(result.check) ? 0 : 1);
 const worstFirst = (results) => [...results].sort((a, b) => rank(a) - rank(b));
 const problems = () => worstFirst(resources.health.data ?? []).filter((result) => !result.ok);
+/** @returns {import('./ui.js').Tone} */
 const toneOf = (result) => (result.status === 'FAILED' ? 'bad' : 'warn');
 
 /** Summarizes the checks in a link to the health page. */

@@ -30,7 +30,7 @@ export function progressBar(label, { done, total, perSecond, secondsLeft }) {
     bar('progressbar', label, fraction),
     caption(
       label,
-      total > 0 && `${Math.floor(100 * fraction)}%`,
+      fraction != null && `${Math.floor(100 * fraction)}%`,
       total > done ? `${format.count(done)} of ${format.count(total)}` : done > 0 && `${format.count(done)} so far`,
       perSecond > 0 && `${format.count(perSecond)}/s`,
       secondsLeft > 0 && `${format.duration(secondsLeft)} left`),

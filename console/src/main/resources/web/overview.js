@@ -58,7 +58,7 @@ function servers() {
   const { servers: all = [], problem } = use('servers').data ?? {};
   const rate = (server) => (['UNREACHABLE', 'UNKNOWN'].includes(server.health) ? null : server.activity.requestsPerSecond);
   const total = all.reduce((sum, server) => sum + (rate(server) ?? 0), 0);
-  const rows = [...all].sort((a, b) => (a.health === 'OK') - (b.health === 'OK'));
+  const rows = [...all].sort((a, b) => Number(a.health === 'OK') - Number(b.health === 'OK'));
   return all.length > 1 && card('Servers', `${format.rate(total)} requests per second to tables`,
     problem && notice('warn', problem),
     table(rows, {
@@ -77,7 +77,7 @@ export function OverviewPage() {
       tile('Requests per second', format.rate(recent.requests)),
       tile('Median latency', format.duration(recent.p50)),
       tile('p99 latency', format.duration(recent.p99)),
-      tile('Server errors per second', format.rate(recent.serverErrors), recent.serverErrors > 0 ? 'bad' : 'plain')),
+      tile('Server errors per second', format.rate(recent.serverErrors), recent.serverErrors ? 'bad' : 'plain')),
     el('.columns', chart(THROUGHPUT, 'Requests per second'), chart(LATENCY, 'Time in the engine')),
     card('Backends', el('a', { href: '#backends' }, 'Details'), withData('backends', backendTable)),
     card('Operations', 'Last 10 seconds', withData('requests', operations)),

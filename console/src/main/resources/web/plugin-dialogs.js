@@ -79,7 +79,7 @@ export class UploadJar extends Component {
       }
       this.setState({ id, jar, sha256 });
     } catch (error) {
-      throw new Error(withoutUploadFolder(error.message));
+      throw new Error(withoutUploadFolder(error.message), { cause: error });
     } finally {
       this.setState({ step: null });
     }

@@ -50,7 +50,7 @@ function pluginRow(plugin, status, instances) {
 }
 
 function installed(status, instances) {
-  const install = status.mayUpload && button('Install', () => showDialog(h(UploadJar)), 'primary');
+  const install = status.mayUpload && button('Install', () => showDialog(h(UploadJar, null)), 'primary');
   return card('Installed', [TRUST[status.trust], install],
     status.installed.length === 0
       ? empty('No backend is installed')

@@ -15,7 +15,15 @@ const INTERVALS = {
   access: 3,
 };
 
-/** Each resource has the last `data` that was read, and an `error` if the latest read failed. */
+/**
+ * @typedef {object} Resource
+ * @property {any} [data] the last response that was read
+ * @property {?string} [error] why the latest read failed
+ * @property {?Promise<unknown>} [pending] the read in progress
+ * @property {number} [due] when to read again, on the clock of performance.now()
+ */
+
+/** @type {Record<string, Resource>} */
 export const resources = Object.fromEntries(Object.keys(INTERVALS).map((name) => [name, {}]));
 export const traffic = new Traffic();
 
@@ -84,6 +92,7 @@ async function read(name) {
   const resource = resources[name];
   const pending = call(name, {}, READ_TIMEOUT_MILLIS, NOT_RESPONDING);
   resource.pending = pending;
+  /** @type {Resource} */
   const outcome = await pending.then((data) => ({ data, error: null }), (error) => ({ error: error.message }));
   // Signing in or out starts a newer read, which must win.
   if (resource.pending !== pending) return;
@@ -122,7 +131,7 @@ export async function signOut() {
   await read('session');
 }
 
-/** The open dialog, as a Preact node, or null. */
+/** @type {?import('./webjars/preact/preact.module.js').VNode} The open dialog. */
 export let dialog = null;
 
 export function showDialog(node) {

@@ -1,5 +1,6 @@
 // One table: its DescribeTable response, its traffic, and the state of its recovery.
 
+import { deleteTableButton } from './delete-table.js';
 import { MoveTables } from './dialogs.js';
 import * as format from './format.js';
 import { recentJobs } from './jobs.js';
@@ -86,7 +87,8 @@ function summary(account, name, { description, settings, traffic }) {
         resources.session.data.itemExplorer && el('a.button', { href: `#items/${account}/${name}` }, 'Explore items'),
         button('Move', () => showDialog(h(MoveTables, { tables }))),
         verifyTableButton(account, name, settings.recoveryDays > 0),
-        backUpButton(tables))),
+        backUpButton(tables),
+        deleteTableButton(account, description))),
     el('.tiles',
       tile('Items', format.count(description.ItemCount)),
       tile('Size', format.bytes(description.TableSizeBytes)),

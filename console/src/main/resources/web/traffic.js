@@ -64,7 +64,10 @@ export class Traffic {
     this.#recent = [];
   }
 
-  /** Summarizes the recent requests that match a filter. Returns an empty object until there are two readings. */
+  /**
+   * Summarizes the recent requests that match a filter. Returns an empty object until there are two readings.
+   * @returns {Partial<NonNullable<ReturnType<typeof between>>>}
+   */
   recent(filter) {
     return (this.#recent.length > 1 && between(this.#recent[0], this.#recent.at(-1), filter)) || {};
   }

@@ -6,7 +6,12 @@ import { resources, use } from './store.js';
 
 export { Component, h, render } from './webjars/preact/preact.module.js';
 
-/** Creates an element from "tag.class.class", optional attributes and children. */
+/** @typedef {'good' | 'busy' | 'warn' | 'bad' | 'plain'} Tone */
+
+/**
+ * Creates an element from "tag.class.class", optional attributes and children.
+ * @param {string} selector
+ */
 export function el(selector, ...rest) {
   const [tag, ...classes] = selector.split('.');
   const attributes = rest[0]?.constructor === Object && !isValidElement(rest[0]) ? rest.shift() : {};
@@ -43,6 +48,7 @@ export const loading = () => el('.loading', { role: 'status', 'aria-label': 'Loa
 export const search = (value, placeholder, set) => el('input', {
   type: 'search', value, placeholder, 'aria-label': 'Filter', onInput: (event) => set(event.target.value),
 });
+/** @param {Tone} tone */
 export const notice = (tone, ...content) => el(`p.notice.${tone}`, { role: 'alert' }, ...content);
 export const problem = (text) => text && el('.problem', text);
 export const empty = (title, ...hint) => el('.empty', el('strong', title), el('p', ...hint));

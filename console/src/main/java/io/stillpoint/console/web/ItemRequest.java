@@ -52,6 +52,7 @@ final class ItemRequest {
       case PATH + "/replace" -> items.replace(sender, basis(), text("item"));
       case PATH + "/delete" -> items.delete(sender, basis());
       case PATH + "/create-table" -> items.createTable(sender, body.path("request").toString());
+      case PATH + "/delete-table" -> items.deleteTable(sender, text("table"));
       default -> throw HttpException.notFound();
     }
   }

@@ -52,7 +52,7 @@ class AdminFuzzIT {
               routes(
                   "/api/", "items poller/wake backups: table:000000000000: archives:000000000000:"),
               routes("/api/", "verifications:000000000000: access access/explain"),
-              routes("/api/items/", "open add replace delete create-table"),
+              routes("/api/items/", "open add replace delete create-table delete-table"),
               routes("/api/swaps/", "dry-run start abort back finish"),
               routes("/api/plugins/", "upload upload/ inspect install update start stop uninstall"),
               routes("/api/plugins/", "rollback lift"),

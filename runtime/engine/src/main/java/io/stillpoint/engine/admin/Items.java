@@ -54,4 +54,7 @@ public interface Items {
 
   /** Runs a CreateTable request. */
   void createTable(Sender sender, String request);
+
+  /** Runs a DeleteTable request, which a table with deletion protection refuses. */
+  void deleteTable(Sender sender, String table);
 }

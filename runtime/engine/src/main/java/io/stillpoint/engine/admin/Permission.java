@@ -8,7 +8,7 @@ public enum Permission {
   ADMINISTER("the role administrator"),
   /** Also needed to create an access key, and to choose where data goes. */
   READ_ITEMS("the grant --read-items"),
-  /** Create tables and change items in the web console, and let keys and roles do so. */
+  /** Create and delete tables and change items in the web console, and let keys and roles do so. */
   EDIT_ITEMS("the grant --edit-items, or a server with --dev"),
   INSTALL_CODE("the grant --install-code"),
   /** Name any file or secret of the server. No credential has this permission. */

@@ -173,6 +173,15 @@ public final class ItemAdmin implements Items {
         () -> client(sender, Role.ADMIN).send("CreateTable", Bytes.utf8(request)));
   }
 
+  @Override
+  public void deleteTable(Sender sender, String table) {
+    audited(
+        sender,
+        "DeleteTable",
+        table,
+        () -> client(sender, Role.ADMIN).send("DeleteTable", body(table, Map.of())));
+  }
+
   private static Map<String, Json> expecting(Json.Obj item) {
     Map<String, Json> expected = new HashMap<>();
     item.members()
