@@ -34,6 +34,7 @@ import software.amazon.awssdk.services.dynamodb.model.DuplicateItemException;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import software.amazon.awssdk.services.dynamodb.model.ExecuteStatementRequest;
 import software.amazon.awssdk.services.dynamodb.model.ExecuteStatementResponse;
+import software.amazon.awssdk.services.dynamodb.model.ExecuteTransactionRequest;
 import software.amazon.awssdk.services.dynamodb.model.IdempotentParameterMismatchException;
 import software.amazon.awssdk.services.dynamodb.model.ItemResponse;
 import software.amazon.awssdk.services.dynamodb.model.ParameterizedStatement;
@@ -176,6 +177,18 @@ class PartiqlIT {
             "x IS MISSING",
             "t IS NOT MISSING",
             "m.l[1] IS NULL",
+            "t IS STRING",
+            "sk IS decimal",
+            "m IS TUPLE",
+            "m.l IS LIST",
+            "m.l[0] IS BOOLEAN",
+            "m.l[2] IS BLOB",
+            "ns IS BAG",
+            "x IS NOT STRING",
+            "attribute_exists(t) = true",
+            "false = begins_with(t, 'x')",
+            "contains(t, 'x') <> m.l[0]",
+            "(sk > 0 OR t = 'a') IN [false]",
             "t != 'a'",
             "t NOT IN ('a', 'b')",
             "ns = <<2, 1>> -- comment")) {
@@ -236,6 +249,46 @@ class PartiqlIT {
   }
 
   @Test
+  void updatesWithTheTableAndConditionFirst() {
+    run("INSERT INTO Pql VALUE {'pk': 'from', 'sk': 1, 'x': 0}");
+    assertEquals(
+        List.of(Map.of("pk", s("from"), "sk", n(1), "c", n(2))),
+        run(
+            "FROM Pql WHERE pk = 'from' AND sk = ? SET c = ? REMOVE x RETURNING ALL NEW *",
+            n(1),
+            n(2)));
+  }
+
+  @Test
+  void readsByKeyAloneInBatchesAndTransactions() {
+    String select = "SELECT * FROM Pql WHERE pk = 'p0' AND sk = 0 AND attribute_exists(v)";
+    assertEquals("ValidationError", batch(select).get(0).error().codeAsString());
+    assertInvalid("must specify the primary key", () -> transact(null, select));
+  }
+
+  @Test
+  void chargesAReplayForTheItemsOfTheFirstRequest() {
+    for (int sk = 1; sk <= 2; sk++) {
+      run("INSERT INTO Pql VALUE {'pk': 'replay', 'sk': ?, 'x': ?}", n(sk), s("x".repeat(9000)));
+    }
+    ExecuteTransactionRequest request =
+        ExecuteTransactionRequest.builder()
+            .clientRequestToken("replay")
+            .returnConsumedCapacity("TOTAL")
+            .transactStatements(
+                ParameterizedStatement.builder()
+                    .statement("DELETE FROM Pql WHERE pk = 'replay' AND sk = 1")
+                    .build(),
+                ParameterizedStatement.builder()
+                    .statement("UPDATE Pql REMOVE x WHERE pk = 'replay' AND sk = 2")
+                    .build())
+            .build();
+    client.executeTransaction(request);
+    assertEquals(
+        12.0, client.executeTransaction(request).consumedCapacity().get(0).readCapacityUnits());
+  }
+
+  @Test
   void rejectsInvalidStatementsAndWritesNothing() {
     var before = table.scan();
     """
@@ -254,6 +307,10 @@ class PartiqlIT {
     SELECT * FROM Pql WHERE pk = 1 | data type should match
     SELECT * FROM Pql WHERE v = 1 ORDER BY sk | hash key condition
     SELECT * FROM Pql WHERE pk = 'p0' ORDER BY v | must be part of the primary key
+    FROM Pql SET v = 1 | mandatory equality
+    DELETE FROM Pql WHERE (pk = 'p0' AND sk = 0) = false | mandatory equality
+    SELECT * FROM Pql WHERE v IS COLOR | one of the types
+    SELECT * FROM Pql WHERE v = 0e126 | Number overflow
     SELECT * FROM Pql.absent | does not have the specified index
     SELECT a.b, b FROM Pql | Duplicate identifiers
     EXISTS(SELECT * FROM Pql WHERE pk = 'p0' AND sk = 0 AND v = 0) | only be used in

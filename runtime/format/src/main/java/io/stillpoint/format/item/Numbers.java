@@ -74,7 +74,7 @@ public final class Numbers {
       first++;
     }
     if (first == digits.length()) {
-      return BigDecimal.ZERO;
+      return checkAndScale(BigDecimal.ZERO, exponent);
     }
     int last = digits.length() - 1;
     while (digits.charAt(last) == '0') {
@@ -124,6 +124,8 @@ public final class Numbers {
 
   private static BigDecimal checkAndScale(BigDecimal mantissa, int exponent) {
     if (mantissa.signum() == 0) {
+      // DynamoDB rejects 0e126 and 0e-131.
+      checkRange(exponent, 1);
       return BigDecimal.ZERO;
     }
     BigDecimal stripped = mantissa.stripTrailingZeros();

@@ -168,7 +168,9 @@ final class ConditionBinder {
     if (operand instanceof Syntax.Value value) {
       return new Operand.Constant(binding.value(value));
     }
-    return size((Syntax.Call) operand);
+    return operand instanceof Syntax.Call call && call.function().equals("size")
+        ? size(call)
+        : new Operand.Truth(condition(operand));
   }
 
   private Operand size(Syntax.Call call) {

@@ -7,6 +7,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** An operand of a condition or update, with its placeholders resolved. */
@@ -43,6 +44,19 @@ sealed interface Operand {
     @Override
     public AttributeValue.Type type() {
       return value.type();
+    }
+  }
+
+  /** A condition as a Boolean value, which only PartiQL allows. */
+  record Truth(Predicate<Map<String, AttributeValue>> condition) implements Operand {
+    @Override
+    public AttributeValue evaluate(Map<String, AttributeValue> item) {
+      return new AttributeValue.Bool(condition.test(item));
+    }
+
+    @Override
+    public AttributeValue.Type type() {
+      return AttributeValue.Type.BOOL;
     }
   }
 

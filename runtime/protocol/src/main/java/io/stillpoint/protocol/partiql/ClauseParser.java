@@ -1,12 +1,16 @@
 package io.stillpoint.protocol.partiql;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.Syntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +28,22 @@ record ClauseParser(Tokens tokens, ValueParser values) {
   private static final Set<String> CONDITION_FUNCTIONS = Set.of("SIZE");
   private static final Set<String> UPDATE_FUNCTIONS = Set.of("LIST_APPEND", "IF_NOT_EXISTS");
   private static final Pattern LIST_INDEX = Pattern.compile("[0-9]{1,9}");
+  private static final Set<String> WORD_OPERATORS = Set.of("IS", "IN", "NOT", "BETWEEN");
+
+  /** The DynamoDB types for each of PartiQL's type names. */
+  private static final Map<String, List<String>> TYPES =
+      Map.ofEntries(
+          Map.entry("NULL", List.of("NULL")),
+          Map.entry("STRING", List.of("S")),
+          Map.entry("DECIMAL", List.of("N")),
+          Map.entry("NUMERIC", List.of("N")),
+          Map.entry("BOOL", List.of("BOOL")),
+          Map.entry("BOOLEAN", List.of("BOOL")),
+          Map.entry("BLOB", List.of("B")),
+          Map.entry("LIST", List.of("L")),
+          Map.entry("STRUCT", List.of("M")),
+          Map.entry("TUPLE", List.of("M")),
+          Map.entry("BAG", List.of("SS", "NS", "BS")));
 
   /** Parses an identifier. Unlike in standard PartiQL, it is case-sensitive even without quotes. */
   String name() {
@@ -86,15 +106,15 @@ record ClauseParser(Tokens tokens, ValueParser values) {
     while (tokens.accept("NOT")) {
       negated = !negated;
     }
-    return negateIf(
-        negated, tokens.is("(") ? tokens.enclosed("(", ")", this::condition) : predicate());
+    return negateIf(negated, predicate());
   }
 
   private Syntax predicate() {
-    if (tokens.isCall() && tokens.isIn(PREDICATE_FUNCTIONS)) {
-      return call(CONDITION_FUNCTIONS);
+    boolean isCondition = tokens.is("(") || isAtPredicateCall();
+    Syntax left = tokens.is("(") ? tokens.enclosed("(", ")", this::condition) : conditionOperand();
+    if (isCondition && !tokens.isIn(COMPARATORS) && !tokens.isIn(WORD_OPERATORS)) {
+      return left;
     }
-    Syntax left = conditionOperand();
     if (tokens.isIn(COMPARATORS)) {
       return new Syntax.Comparison(tokens.next().replace("!=", "<>"), left, conditionOperand());
     }
@@ -108,11 +128,16 @@ record ClauseParser(Tokens tokens, ValueParser values) {
     if (tokens.accept("MISSING")) {
       return new Syntax.Call("attribute_not_exists", List.of(operand));
     }
-    if (tokens.accept("NULL")) {
-      return new Syntax.Call(
-          "attribute_type", List.of(operand, new Syntax.Literal(AttributeValue.s("NULL"))));
+    if (!tokens.isIn(TYPES.keySet())) {
+      throw tokens.expected("MISSING or one of the types " + new TreeSet<>(TYPES.keySet()));
     }
-    throw tokens.expected("MISSING or NULL");
+    List<Syntax> tests = new ArrayList<>();
+    for (String type : requireNonNull(TYPES.get(tokens.next().toUpperCase(Locale.ROOT)))) {
+      tests.add(
+          new Syntax.Call(
+              "attribute_type", List.of(operand, new Syntax.Literal(AttributeValue.s(type)))));
+    }
+    return tests.size() == 1 ? tests.get(0) : new Syntax.Or(tests);
   }
 
   private Syntax membership(Syntax operand) {
@@ -137,7 +162,11 @@ record ClauseParser(Tokens tokens, ValueParser values) {
   }
 
   private Syntax conditionOperand() {
-    return operand(CONDITION_FUNCTIONS);
+    return isAtPredicateCall() ? call(CONDITION_FUNCTIONS) : operand(CONDITION_FUNCTIONS);
+  }
+
+  private boolean isAtPredicateCall() {
+    return tokens.isCall() && tokens.isIn(PREDICATE_FUNCTIONS);
   }
 
   private Syntax operand(Set<String> functions) {

@@ -52,6 +52,10 @@ final class StatementParser {
       return new Statement.Insert(table, values.placeholder());
     } else if (tokens.accept("UPDATE")) {
       return new Statement.Update(table(), clauses.update(), where(), returning());
+    } else if (tokens.accept("FROM")) {
+      TableRef table = table();
+      Syntax where = where();
+      return new Statement.Update(table, clauses.update(), where, returning());
     } else if (tokens.accept("DELETE")) {
       return delete();
     } else if (tokens.accept("EXISTS")) {

@@ -8,6 +8,7 @@ import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.ReturnConsumedCapacity;
 import io.stillpoint.protocol.model.TableRef;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -56,14 +57,14 @@ public final class CapacityReport {
 
   /** Adds a write transaction. A replay counts as a read (API Reference, ClientRequestToken). */
   public void addTransaction(Transaction transaction, Transaction.Result result) {
-    for (int i = 0; i < result.items().size(); i++) {
-      TableRef table = transaction.steps().get(i).table();
-      WriteResult item = result.items().get(i);
-      if (result.replayed()) {
-        long size = item.oldImage() == null ? 0 : item.oldImage().size();
-        addRead(table, null, CapacityUnits.Access.TRANSACTIONAL_READ, size);
-      } else {
-        addWrite(table, CapacityUnits.Access.TRANSACTIONAL_WRITE, item);
+    Iterator<Transaction.Step> steps = transaction.steps().iterator();
+    if (result instanceof Transaction.Applied applied) {
+      for (WriteResult item : applied.items()) {
+        addWrite(steps.next().table(), CapacityUnits.Access.TRANSACTIONAL_WRITE, item);
+      }
+    } else if (result instanceof Transaction.Replayed replayed) {
+      for (long size : replayed.itemSizes()) {
+        addRead(steps.next().table(), null, CapacityUnits.Access.TRANSACTIONAL_READ, size);
       }
     }
   }

@@ -50,10 +50,10 @@ record PointRead(KeyLookup lookup, @Nullable Condition filter, @Nullable Project
         statement.projection());
   }
 
-  /** Plans a statement of an operation that supports no other kind of read. */
+  /** Plans a statement of a batch or transaction, whose WHERE clause may have only the key. */
   static PointRead require(BoundStatement statement, TableDefinition table, String operation) {
     PointRead read = of(statement, table);
-    if (read == null) {
+    if (read == null || read.filter() != null) {
       throw ServiceException.validation(
           "Select statements within "
               + operation

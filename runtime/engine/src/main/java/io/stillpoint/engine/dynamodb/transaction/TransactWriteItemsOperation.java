@@ -16,7 +16,6 @@ import io.stillpoint.engine.item.write.Precondition;
 import io.stillpoint.engine.item.write.PutAction;
 import io.stillpoint.engine.item.write.Transaction;
 import io.stillpoint.engine.item.write.UpdateAction;
-import io.stillpoint.engine.item.write.WriteResult;
 import io.stillpoint.engine.request.ApiOperation;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.format.item.ItemSize;
@@ -96,11 +95,12 @@ public record TransactWriteItemsOperation(DataPlane engine) implements Operation
     CollectionMetrics metrics = new CollectionMetrics(engine.collections());
     boolean wantsMetrics =
         request.returnItemCollectionMetrics() == ReturnItemCollectionMetrics.SIZE;
-    for (int i = 0; i < result.items().size(); i++) {
-      Transaction.Step step = transaction.steps().get(i);
-      WriteResult item = result.items().get(i);
-      if (wantsMetrics && step.isWrite() && !result.replayed()) {
-        metrics.add(step.table(), item);
+    if (wantsMetrics && result instanceof Transaction.Applied applied) {
+      for (int i = 0; i < applied.items().size(); i++) {
+        Transaction.Step step = transaction.steps().get(i);
+        if (step.isWrite()) {
+          metrics.add(step.table(), applied.items().get(i));
+        }
       }
     }
     JsonWriter out = new JsonWriter().object();

@@ -40,7 +40,8 @@ final class IdempotencyGuard {
   }
 
   private final EntryKey key;
-  private final TokenEntry entry;
+  private final Bytes digest;
+  private final Instant now;
   private final List<TableHandle> tables;
   private final Map<TableId, Expectation> expectations = new LinkedHashMap<>();
 
@@ -53,7 +54,8 @@ final class IdempotencyGuard {
   IdempotencyGuard(
       String account, String token, Bytes digest, List<TableHandle> tables, Instant now) {
     this.key = TokenEntry.key(account, token);
-    this.entry = new TokenEntry(digest, now);
+    this.digest = digest;
+    this.now = now;
     this.tables = tables;
     tables.forEach(table -> expectations.put(table.id(), Expectation.absent()));
   }
@@ -100,11 +102,17 @@ final class IdempotencyGuard {
             });
   }
 
+  /** Returns the result of a request that has been found to be applied already. */
+  Transaction.Result replay() {
+    return new Transaction.Replayed(TokenEntry.decode(requireNonNull(found)).itemSizes());
+  }
+
   /** Adds a conditional put of the token to each modified table. */
   void addTo(WritePlan plan) {
+    Bytes entry = TokenEntry.of(digest, now, plan.items()).encode();
     for (TableHandle table : tables) {
       Expectation expected = requireNonNull(expectations.get(table.id()));
-      plan.add(Change.put(table.id(), Spaces.TOKENS, key, expected, entry.encode()), table, key);
+      plan.add(Change.put(table.id(), Spaces.TOKENS, key, expected, entry), table, key);
     }
   }
 
@@ -115,8 +123,8 @@ final class IdempotencyGuard {
   void observe(TableId table, @Nullable Entry current) {
     if (current != null) {
       TokenEntry stored = TokenEntry.decode(current);
-      if (!stored.isExpired(entry.time())) {
-        if (stored.digest().equals(entry.digest())) {
+      if (!stored.isExpired(now)) {
+        if (stored.digest().equals(digest)) {
           foundAt = new ReadKey(table, Spaces.TOKENS, key);
           found = current;
           throw new AlreadyAppliedException();

@@ -40,6 +40,10 @@ record ItemWrite(
     }
   }
 
+  ItemWrite readingFirst() {
+    return new ItemWrite(table, key, action, wantsOld, /* isBlind= */ false);
+  }
+
   ReadKey address() {
     return new ReadKey(table.id(), Spaces.ITEMS, key);
   }

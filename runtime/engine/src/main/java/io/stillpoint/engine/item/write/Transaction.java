@@ -27,14 +27,18 @@ public record Transaction(
     }
   }
 
+  /** The result of a successful transaction. */
+  public sealed interface Result {}
+
+  /** This request has applied the transaction. There is one result per step. */
+  public record Applied(List<WriteResult> items) implements Result {}
+
   /**
-   * The result of a successful transaction.
+   * An earlier request with the same token had applied the transaction.
    *
-   * @param replayed whether an earlier request with the same token had already applied it
-   * @param items one result per step. After a replay both images are the item as it is now, and the
-   *     list is empty unless old images were requested
+   * @param itemSizes for each step, the bytes of the larger image that the earlier request knew
    */
-  public record Result(boolean replayed, List<WriteResult> items) {}
+  public record Replayed(List<Long> itemSizes) implements Result {}
 
   /** Throws DynamoDB's ValidationException if a request's values total more than 4 MB. */
   public static void checkPayload(long bytes) {

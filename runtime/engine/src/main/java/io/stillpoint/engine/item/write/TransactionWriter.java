@@ -5,9 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
-import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.catalog.TableAccess;
@@ -16,7 +14,6 @@ import io.stillpoint.engine.catalog.TransactionAffinity;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.TransactionCanceledException;
 import io.stillpoint.protocol.error.TransactionCanceledException.Reason;
-import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.validation.EmptyKeyException;
 import io.stillpoint.protocol.validation.KeyValidation;
 import io.stillpoint.support.concurrent.Stages;
@@ -24,7 +21,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,11 +82,8 @@ public final class TransactionWriter {
               committed,
               failure -> {
                 if (failure instanceof IdempotencyGuard.AlreadyAppliedException) {
-                  return replay(
-                      transaction.wantsOld() ? writes : List.of(),
-                      requireNonNull(token),
-                      storage,
-                      deadline);
+                  IdempotencyGuard used = requireNonNull(token);
+                  return used.requireDurable(storage, deadline).thenApply(durable -> used.replay());
                 }
                 throw translate(failure, writes.size());
               });
@@ -141,9 +134,13 @@ public final class TransactionWriter {
     for (Transaction.Step step : transaction.steps()) {
       TableHandle table = requireNonNull(tables.get(step.table().name()));
       try {
-        writes.add(
+        ItemWrite write =
             ItemWrite.validated(
-                table, step.action(), ItemAction.Context.TRANSACTION, transaction.wantsOld()));
+                table, step.action(), ItemAction.Context.TRANSACTION, transaction.wantsOld());
+        // The token records the sizes of old images, which a blind write learns only after its
+        // commit.
+        writes.add(
+            transaction.wantsOld() && transaction.token() != null ? write.readingFirst() : write);
       } catch (ServiceException e) {
         throw canceled(Map.of(writes.size(), e), transaction.steps().size());
       }
@@ -165,7 +162,7 @@ public final class TransactionWriter {
     return Stages.recover(
         committer
             .writeAll(storage, writes, token, deadline)
-            .thenApply(items -> new Transaction.Result(false, items)),
+            .<Transaction.Result>thenApply(Transaction.Applied::new),
         failure -> {
           if (token != null
               && (failure instanceof ActionsFailedException
@@ -197,27 +194,5 @@ public final class TransactionWriter {
         .filter(EmptyKeyException.class::isInstance)
         .findFirst()
         .orElseGet(() -> TransactionCanceledException.of(steps, i -> Reason.of(errors.get(i))));
-  }
-
-  /**
-   * Returns the result of a transaction that was applied earlier, with the current items of {@code
-   * writes}.
-   */
-  private static CompletionStage<Transaction.Result> replay(
-      List<ItemWrite> writes, IdempotencyGuard token, StorageEngine storage, Deadline deadline) {
-    return token
-        .requireDurable(storage, deadline)
-        .thenCompose(durable -> OptimisticCommit.read(storage, writes, deadline))
-        .thenApply(entries -> new Transaction.Result(true, unchanged(writes, entries.iterator())));
-  }
-
-  private static List<WriteResult> unchanged(List<ItemWrite> writes, Iterator<Entry> entries) {
-    List<WriteResult> results = new ArrayList<>();
-    for (ItemWrite write : writes) {
-      StoredItem item = StoredItem.ofNullable(entries.next());
-      Effect unchanged = new Effect(Change.Kind.CHECK, item, null);
-      results.add(new WriteResult(write.table(), write.key(), item, unchanged));
-    }
-    return results;
   }
 }

@@ -265,6 +265,20 @@ class BatchAndTransactionTest {
   }
 
   @Test
+  void chargesAReplayForTheItemThatWasDeleted() {
+    server.ok(
+        "PutItem",
+        "{'TableName':'tab','Item':{'h':{'S':'a'},'v':{'S':'%s'}}}".formatted("x".repeat(9000)));
+    String delete =
+        "{'ClientRequestToken':'tok','ReturnConsumedCapacity':'TOTAL',"
+            + "'TransactItems':[{'Delete':{'TableName':'tab','Key':{'h':{'S':'a'}}}}]}";
+    server.ok("TransactWriteItems", delete);
+    assertEquals(
+        "{'ConsumedCapacity':[{'TableName':'tab','CapacityUnits':6.0,'ReadCapacityUnits':6.0}]}",
+        server.ok("TransactWriteItems", delete));
+  }
+
+  @Test
   void sweepsExpiredTokens() {
     String put =
         "{'ClientRequestToken':'%s','TransactItems':[{'Put':{'TableName':'tab',"
