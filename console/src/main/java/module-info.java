@@ -17,7 +17,6 @@ module io.stillpoint.console {
   requires io.stillpoint.server;
   requires io.stillpoint.support;
   requires java.management;
-  requires jdk.net;
   requires org.apache.felix.healthcheck.api;
   requires org.slf4j;
   requires static org.apache.felix.configadmin;

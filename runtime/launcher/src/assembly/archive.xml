@@ -57,6 +57,7 @@
       <outputDirectory/>
       <includes>
         <include>bin/stillpoint</include>
+        <include>bin/stillpoint.cmd</include>
         <include>examples/disaster-recovery/run</include>
         <include>examples/kcl/run</include>
         <include>examples/tenants/run</include>

@@ -3,6 +3,8 @@
 module io.stillpoint.support {
   requires transitive io.stillpoint.api;
   requires java.sql;
+  requires jdk.net;
+  requires jdk.security.auth;
   requires org.slf4j;
   requires static org.apache.felix.framework;
   requires static org.jspecify;

@@ -27,9 +27,10 @@ final class Connection implements Runnable {
   private static final long WORKER_EXIT_TIMEOUT_MILLIS = 5_000;
 
   /** The optional first line of a command, with the client's working directory. */
-  private static final Pattern DIRECTORY = Pattern.compile("#directory (/\\P{Cntrl}*)\n");
+  private static final Pattern DIRECTORY = Pattern.compile("#directory (\\P{Cntrl}+)\n");
 
   private final SocketChannel channel;
+  private final String user;
   private final FrameWriter frames;
   private final CommandProcessor processor;
   private final Shell shell;
@@ -44,9 +45,11 @@ final class Connection implements Runnable {
    */
   Connection(
       SocketChannel channel,
+      String user,
       CommandProcessor processor,
       Shell shell,
       Consumer<Connection> onClose) {
+    this.user = user;
     this.shell = shell;
     this.channel = channel;
     this.frames = new FrameWriter(channel);
@@ -77,7 +80,7 @@ final class Connection implements Runnable {
     Matcher header = DIRECTORY.matcher(line);
     Path directory = header.lookingAt() ? Path.of(header.group(1)) : null;
     String command = directory == null ? line : line.substring(header.end());
-    Invoker invoker = Invoker.local(PeerAuthorizer.userName(channel), directory);
+    Invoker invoker = Invoker.local(user, directory);
     Thread next =
         Threads.create(
             Thread.currentThread().getName() + "-command",

@@ -8,14 +8,9 @@ import io.stillpoint.server.audit.AuditEvent;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.concurrent.Wait;
 import java.io.IOException;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ClosedChannelException;
-import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts shell connections on a Unix domain socket. If the framework property {@value
+ * Accepts shell connections from a {@link ShellListener}. If the framework property {@value
  * #RUN_DIRECTORY_PROPERTY} is not set, the server runs without a shell.
  */
 @Component(
@@ -53,8 +48,7 @@ public final class ShellSocket {
   private final Shell shell;
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private final AtomicInteger connectionIds = new AtomicInteger();
-  private @Nullable SocketLocation location;
-  private @Nullable ServerSocketChannel server;
+  private @Nullable ShellListener server;
 
   /**
    * Binds the socket. A failure is only logged, because the server can serve tables without a
@@ -78,24 +72,20 @@ public final class ShellSocket {
       open(Path.of(runDirectory));
     } catch (IOException | UnsupportedOperationException e) {
       LOG.warn("The shell is disabled: cannot open its socket: {}", e.getMessage(), e);
-      close();
     }
   }
 
   private void open(Path runDirectory) throws IOException {
-    location = SocketLocation.prepare(runDirectory);
-    ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+    ShellListener listener = ShellListener.open(runDirectory);
     server = listener;
-    listener.bind(UnixDomainSocketAddress.of(location.socket()));
-    Files.setPosixFilePermissions(location.socket(), PosixFilePermissions.fromString("rw-------"));
-    PeerAuthorizer authorizer = PeerAuthorizer.forOwnerOf(location.socket());
-    Threads.start("stillpoint-shell", () -> accept(listener, authorizer));
+    Threads.start("stillpoint-shell", () -> accept(listener));
   }
 
-  private void accept(ServerSocketChannel listener, PeerAuthorizer authorizer) {
+  private void accept(ShellListener listener) {
     while (true) {
       try {
-        serve(listener.accept(), authorizer);
+        SocketChannel client = listener.channel().accept();
+        serve(client, listener.identify(client));
       } catch (ClosedChannelException e) {
         return;
       } catch (IOException e) {
@@ -108,13 +98,13 @@ public final class ShellSocket {
     }
   }
 
-  private void serve(SocketChannel channel, PeerAuthorizer authorizer) throws IOException {
+  private void serve(SocketChannel channel, ShellListener.Peer peer) throws IOException {
     String rejection = null;
-    if (!authorizer.allows(channel)) {
+    if (!peer.allowed()) {
       rejection = "Permission denied: only the server's user and root can use the shell.";
       LOG.warn("Rejected a shell connection from an unauthorized user");
-      Actor peer = new Actor("shell", PeerAuthorizer.userName(channel), "");
-      new AuditEvent(peer, "connect", "", AuditEvent.Result.DENIED).record();
+      new AuditEvent(new Actor("shell", peer.name(), ""), "connect", "", AuditEvent.Result.DENIED)
+          .record();
     } else if (connections.size() >= MAX_CONNECTIONS) {
       rejection =
           MAX_CONNECTIONS
@@ -128,7 +118,8 @@ public final class ShellSocket {
     }
 
     commands.enableAll();
-    Connection connection = new Connection(channel, processor, shell, connections::remove);
+    Connection connection =
+        new Connection(channel, peer.name(), processor, shell, connections::remove);
     connections.add(connection);
     Threads.start("stillpoint-shell-" + connectionIds.incrementAndGet(), connection);
   }
@@ -140,9 +131,7 @@ public final class ShellSocket {
       if (server != null) {
         server.close();
       }
-      if (location != null) {
-        location.remove();
-      }
+
     } catch (IOException e) {
       LOG.warn("Cannot remove the shell socket: {}", e.getMessage());
     }

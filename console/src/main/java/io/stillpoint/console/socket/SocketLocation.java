@@ -1,10 +1,10 @@
 package io.stillpoint.console.socket;
 
+import io.stillpoint.support.config.Platform;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +57,7 @@ record SocketLocation(Path socket, @Nullable Path pointerFile) {
               + " are longer");
     }
     Files.writeString(pointerFile, socket.toString());
-    Files.setPosixFilePermissions(pointerFile, PosixFilePermissions.fromString("rw-------"));
+    Platform.makePrivate(pointerFile);
     return new SocketLocation(socket, pointerFile);
   }
 

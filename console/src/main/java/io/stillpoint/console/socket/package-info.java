@@ -1,6 +1,7 @@
 /**
  * Connects {@code bin/stillpoint exec} and {@code shell} to Gogo through a Unix domain socket
- * (OPS-2). Each connection is one Gogo session with its own variables.
+ * (OPS-2). On Windows, a loopback port replaces it. Each connection is one Gogo session with its
+ * own variables.
  *
  * <p>A frame consists of a type byte, a four-byte big-endian length and the payload.
  *

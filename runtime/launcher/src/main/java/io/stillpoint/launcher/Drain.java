@@ -6,6 +6,7 @@ import io.stillpoint.launcher.framework.Readiness;
 import io.stillpoint.launcher.log.Terminal;
 import io.stillpoint.server.config.Lifecycle;
 import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.support.config.Platform;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -40,7 +41,14 @@ final class Drain {
   void install() {
     if (!time.equals(DrainTime.NONE)) {
       Runnable request = () -> Threads.start("stillpoint-drain", this::drainAndExit);
-      TermSignal.handle(request);
+      try {
+        Platform.onTermSignal(request);
+      } catch (ReflectiveOperationException e) {
+        LOG.warn(
+            "SIGTERM will stop this server without a drain. Use a Java runtime with the module jdk.unsupported, and without -Xrs.",
+            e);
+      }
+
       context.registerService(
           Runnable.class,
           request,

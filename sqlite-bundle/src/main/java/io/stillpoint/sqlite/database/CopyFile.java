@@ -1,13 +1,14 @@
 package io.stillpoint.sqlite.database;
 
+import io.stillpoint.support.config.Platform;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.Objects;
 import java.util.UUID;
 
 /**
@@ -32,12 +33,11 @@ public final class CopyFile {
    */
   public static <X extends Exception> long write(Path target, Content<X> content)
       throws IOException, X {
+    Platform.requireDurable(target);
     Path temporary =
         target.resolveSibling(target.getFileName() + "." + UUID.randomUUID() + ".part");
     // Owner-only, because the file contains the data of every table.
-    Files.createFile(
-        temporary,
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Files.createFile(temporary, Platform.privateFile());
     try {
       content.write(temporary);
       return publish(temporary, target);
@@ -60,9 +60,7 @@ public final class CopyFile {
     }
     // Not ATOMIC_MOVE, which would overwrite a file created at the target in the meantime.
     Files.move(temporary, target);
-    try (FileChannel folder = FileChannel.open(target.toAbsolutePath().getParent())) {
-      folder.force(true);
-    }
+    Platform.sync(Objects.requireNonNull(target.toAbsolutePath().getParent()));
     return Files.size(target);
   }
 }

@@ -1,5 +1,7 @@
 package io.stillpoint.sqlite.database;
 
+import io.stillpoint.support.concurrent.Failures;
+import io.stillpoint.support.config.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,6 +63,11 @@ public final class DatabaseFile implements AutoCloseable {
 
   private Path resolve() throws DatabaseException {
     Path absolute = configured.toAbsolutePath().normalize();
+    try {
+      Platform.requireDurable(absolute);
+    } catch (IOException e) {
+      throw new DatabaseException(Failures.message(e), false, e);
+    }
     try {
       if (Files.isSymbolicLink(absolute) && !Files.exists(absolute)) {
         throw new DatabaseException(

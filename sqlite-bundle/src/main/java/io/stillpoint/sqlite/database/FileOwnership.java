@@ -1,5 +1,6 @@
 package io.stillpoint.sqlite.database;
 
+import io.stillpoint.support.config.Platform;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -63,7 +64,7 @@ final class FileOwnership implements AutoCloseable {
   private static void rejectHardLinks(Path database) throws DatabaseException {
     int links;
     try {
-      links = (int) Files.getAttribute(database, "unix:nlink");
+      links = Platform.status(database).links();
     } catch (IOException | UnsupportedOperationException e) {
       // The file does not exist yet, or the file system does not report link counts.
       return;

@@ -14,6 +14,7 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.Set;
 
 /** Writes the small files in which a server remembers facts about its databases. */
@@ -26,7 +27,8 @@ public final class DurableFiles {
    */
   public static void replace(Path file, byte[] content, FileAttribute<?>... attributes)
       throws IOException {
-    Path folder = file.toAbsolutePath().getParent();
+    Platform.requireDurable(file);
+    Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
     Path temporary = file.resolveSibling(file.getFileName() + ".new");
     Files.createDirectories(folder);
     // A leftover file may belong to another user.
@@ -42,9 +44,7 @@ public final class DurableFiles {
     }
     Files.move(
         temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
+    Platform.sync(folder);
   }
 
   /** Returns the SHA-256 of a file of any size, in lowercase hexadecimal. */

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
@@ -78,10 +77,7 @@ public final class StateFile {
   public void replace(Map<String, String> sections) throws IOException {
     StringBuilder text = new StringBuilder();
     new TreeMap<>(sections).forEach((name, json) -> text.append(line(name, json)));
-    DurableFiles.replace(
-        path,
-        (text + SYNCED + "\n").getBytes(UTF_8),
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    DurableFiles.replace(path, (text + SYNCED + "\n").getBytes(UTF_8), Platform.privateFile());
   }
 
   /** Overrides a section of an existing file. This survives a kill, but not a power failure. */

@@ -1,6 +1,7 @@
 package io.stillpoint.support.lifecycle;
 
 import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.support.config.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,11 +40,14 @@ public final class TemporaryFiles {
     }
   }
 
-  /** Deletes an existing file, or a folder with its content, without following symbolic links. */
+  /**
+   * Deletes an existing file, or a folder with its content, without following symbolic links. On
+   * Windows, files in use remain.
+   */
   public static void deleteAll(Path root) throws IOException {
     try (Stream<Path> paths = Files.walk(root)) {
       for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(path);
+        Platform.deleteUnlessInUse(path);
       }
     }
   }

@@ -1,6 +1,9 @@
 package io.stillpoint.backup.store;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.backup.store.BackupStore.StoredObject;
+import io.stillpoint.support.config.Platform;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -15,8 +18,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -51,20 +52,21 @@ public final class DirectoryStore implements BackupStore {
     Path file = resolve(key);
     Path temporary = file.resolveSibling("." + UUID.randomUUID() + ".part");
     try {
+      Platform.requireDurable(root);
       createFolder(parentOf(file));
       requireSpace(content.length());
       try (FileChannel channel =
           FileChannel.open(
               temporary,
               Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-              permissions("rw-------"))) {
+              Platform.privateFile())) {
         Channels.newOutputStream(channel).write(content.array());
         channel.force(true);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
       } finally {
         Files.deleteIfExists(temporary);
       }
-      sync(parentOf(file));
+      Platform.sync(parentOf(file));
     } catch (IOException e) {
       throw failure("write", key, e);
     }
@@ -85,18 +87,8 @@ public final class DirectoryStore implements BackupStore {
   private static void createFolder(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
       createFolder(parentOf(folder));
-      Files.createDirectories(folder, permissions("rwx------"));
-      sync(parentOf(folder));
-    }
-  }
-
-  private static FileAttribute<?> permissions(String mode) {
-    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode));
-  }
-
-  private static void sync(Path folder) throws IOException {
-    try (FileChannel channel = FileChannel.open(folder)) {
-      channel.force(true);
+      Files.createDirectories(folder, Platform.privateFolder());
+      Platform.sync(parentOf(folder));
     }
   }
 
@@ -143,8 +135,9 @@ public final class DirectoryStore implements BackupStore {
   public void delete(String key) {
     Path file = resolve(key);
     try {
+      Platform.requireDurable(root);
       if (Files.deleteIfExists(file)) {
-        sync(parentOf(file));
+        Platform.sync(parentOf(file));
       }
     } catch (DirectoryNotEmptyException e) {
       // A folder is not an object.
@@ -182,12 +175,15 @@ public final class DirectoryStore implements BackupStore {
   }
 
   private String key(Path path) {
-    return root.relativize(path).toString();
+    return root.relativize(path).toString().replace(File.separatorChar, '/');
   }
 
   private Path resolve(String key) {
     try {
       Path file = root.resolve(BackupStore.requireInside(key));
+      if (!file.startsWith(root)) {
+        throw new InvalidPathException(key, "It names a Windows drive");
+      }
       for (Path path = file; !path.equals(root); path = parentOf(path)) {
         if (Files.isSymbolicLink(path)) {
           throw new BackupException(

@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.engine.backend.Throttle;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.support.config.Platform;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -16,11 +17,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -75,6 +76,7 @@ public final class ItemExport {
       write(OutputStream.nullOutputStream());
       return bytes;
     }
+    Platform.requireDurable(file);
     Path temporary = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ".part");
     try {
       // The file holds table data, so only the server's user may read it.
@@ -82,7 +84,7 @@ public final class ItemExport {
           FileChannel.open(
               temporary,
               Set.copyOf(EnumSet.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)),
-              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+              Platform.privateFile())) {
         OutputStream out =
             new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
         write(out);
@@ -91,9 +93,7 @@ public final class ItemExport {
       }
       // Not ATOMIC_MOVE, which would overwrite a file created in the meantime.
       Files.move(temporary, file);
-      try (FileChannel folder = FileChannel.open(file.toAbsolutePath().getParent())) {
-        folder.force(true);
-      }
+      Platform.sync(Objects.requireNonNull(file.toAbsolutePath().getParent()));
       return bytes;
     } finally {
       Files.deleteIfExists(temporary);

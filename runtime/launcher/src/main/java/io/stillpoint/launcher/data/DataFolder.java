@@ -2,8 +2,9 @@ package io.stillpoint.launcher.data;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.support.config.Platform;
 import io.stillpoint.support.config.StateFile;
-import io.stillpoint.support.lifecycle.TemporaryFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -11,12 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +22,7 @@ import org.jspecify.annotations.Nullable;
  * are in {@code data/}; the accessors describe the other subfolders.
  */
 public final class DataFolder implements AutoCloseable {
-  private static final Set<PosixFilePermission> OWNER_ONLY =
-      PosixFilePermissions.fromString("rwx------");
-  private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY_ATTRIBUTE =
-      PosixFilePermissions.asFileAttribute(OWNER_ONLY);
+
   private static final long LOCK_AND_LOG_BYTES = 64 << 10;
   private static final List<String> SUBFOLDERS =
       List.of("data", "etc", "deploy", "run", "log", "cache");
@@ -66,6 +60,11 @@ public final class DataFolder implements AutoCloseable {
   }
 
   private static DataFolder open(Path folder, Home home) throws LaunchException {
+    if (!Platform.isPosix()) {
+      throw new LaunchException(
+          ExitStatus.STORAGE,
+          "on Windows, a data folder cannot be written durably. Use --dev without --data, or run the server in WSL or a container.");
+    }
     try {
       return open(createRoot(folder), folder, home);
     } catch (IOException e) {
@@ -81,7 +80,7 @@ public final class DataFolder implements AutoCloseable {
   public static DataFolder temporary() throws LaunchException {
     Path parent = Path.of(System.getProperty("java.io.tmpdir"));
     try {
-      return temporary(Files.createTempDirectory(parent, "stillpoint-", OWNER_ONLY_ATTRIBUTE));
+      return temporary(Files.createTempDirectory(parent, "stillpoint-", Platform.privateFolder()));
     } catch (IOException e) {
       throw unusable(parent, e);
     }
@@ -96,35 +95,47 @@ public final class DataFolder implements AutoCloseable {
       throws IOException, LaunchException {
     // Configuration files would expand "${", Logback reads "\" as "/", and SQLite's driver takes
     // "?" for the start of its options. Each would put files outside the folder.
-    if (Stream.of("${", "\\", "?").anyMatch(root.toString()::contains)) {
+    if (Stream.of("${", "\\", "?")
+        .anyMatch(root.toString().replace(File.separatorChar, '/')::contains)) {
       throw new LaunchException(
           ExitStatus.STORAGE,
           "the data folder " + root + " cannot be used: its path contains ${, \\ or ?. Rename it.");
     }
-    PermissionCheck permissions = new PermissionCheck(root);
-    permissions.checkRoot();
+    if (Platform.isPosix()) {
+      new PermissionCheck(root).checkRoot();
+    } else {
+      // The folder is new, and what the server creates in it inherits this.
+      Platform.makePrivate(root);
+      LeftoverFolders.deleteBeside(root);
+    }
     FolderFormat format = new FolderFormat(root);
     format.check();
     DiskSpaceCheck.require(root, LOCK_AND_LOG_BYTES);
     for (String name : SUBFOLDERS) {
       Path folder = root.resolve(name);
       if (!Files.isDirectory(folder)) {
-        Files.createDirectory(folder, OWNER_ONLY_ATTRIBUTE);
+        Files.createDirectory(folder, Platform.privateFolder());
       }
       if (!name.equals("etc") && !Files.isWritable(folder)) {
         throw new AccessDeniedException(folder.toString());
       }
     }
-    permissions.checkWithFiles(root.resolve("etc"));
-    permissions.checkConfigurationReadable(root.resolve("etc"));
-    permissions.checkWithFiles(root.resolve("deploy"));
+    if (Platform.isPosix()) {
+      PermissionCheck permissions = new PermissionCheck(root);
+      permissions.checkWithFiles(root.resolve("etc"));
+      permissions.checkConfigurationReadable(root.resolve("etc"));
+      permissions.checkWithFiles(root.resolve("deploy"));
+    }
     Path run = root.resolve("run");
     // The folder's mode protects the shell socket inside it.
-    Files.setPosixFilePermissions(run, OWNER_ONLY);
+    Platform.makePrivate(run);
     FolderLock lock = FolderLock.tryAcquire(run).orElseThrow(() -> alreadyRunning(root, asGiven));
     boolean temporary = home == Home.MEMORY;
     DataFolder folder = new DataFolder(root, temporary, lock);
     try {
+      if (!Platform.isPosix()) {
+        LeftoverFolders.mark(root);
+      }
       boolean firstStart = !format.isRecorded();
       // Later starts do not recreate a file that the operator has deleted, and create no
       // SQLite database for a server that has only lost its --database.
@@ -159,7 +170,7 @@ public final class DataFolder implements AutoCloseable {
       if (parent != null) {
         Files.createDirectories(parent);
       }
-      Files.createDirectory(folder, OWNER_ONLY_ATTRIBUTE);
+      Files.createDirectory(folder, Platform.privateFolder());
     } else if (!Files.isDirectory(folder)) {
       throw new NotDirectoryException(folder.toString());
     }
@@ -254,7 +265,7 @@ public final class DataFolder implements AutoCloseable {
     try {
       if (keepAlive != null) {
         keepAlive.close();
-        TemporaryFiles.deleteAll(root);
+        LeftoverFolders.delete(root);
       }
       lock.close();
     } catch (IOException e) {

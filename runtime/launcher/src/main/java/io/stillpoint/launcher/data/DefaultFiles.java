@@ -5,11 +5,11 @@ import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.server.config.ConfigurationFile;
 import io.stillpoint.server.config.ServerKeys;
 import io.stillpoint.support.concurrent.Failures;
+import io.stillpoint.support.config.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -115,8 +115,7 @@ public final class DefaultFiles {
     if (Files.exists(file)) {
       return;
     }
-    Files.createFile(
-        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Files.createFile(file, Platform.privateFile());
     Files.writeString(file, text);
   }
 

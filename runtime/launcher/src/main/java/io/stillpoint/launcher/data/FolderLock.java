@@ -1,5 +1,6 @@
 package io.stillpoint.launcher.data;
 
+import io.stillpoint.support.config.Platform;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -31,6 +31,9 @@ public final class FolderLock implements AutoCloseable {
 
   private static final long RETRY_MILLIS = 10;
 
+  /** Lies beyond the content, because Windows lets no other process read a locked byte. */
+  private static final long LOCKED_BYTE = 1 << 20;
+
   /**
    * The process that holds the lock.
    *
@@ -50,7 +53,7 @@ public final class FolderLock implements AutoCloseable {
      */
     private static long startOf(ProcessHandle handle) {
       try {
-        String stat = Files.readString(Path.of("/proc/" + handle.pid() + "/stat"));
+        String stat = String.join("\n", Platform.proc(handle.pid() + "/stat"));
         // Field 2, the parenthesized name, may itself contain spaces and parentheses.
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         return Long.parseLong(fields[22 - 3]);
@@ -86,7 +89,7 @@ public final class FolderLock implements AutoCloseable {
         FileChannel.open(
             run.resolve(NAME),
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            Platform.privateFile());
     try {
       if (!tryLock(channel)) {
         channel.close();
@@ -112,7 +115,7 @@ public final class FolderLock implements AutoCloseable {
 
   private static boolean tryLock(FileChannel channel) throws IOException {
     long deadline = System.nanoTime() + ACQUIRE_TIMEOUT_NANOS;
-    while (channel.tryLock() == null) {
+    while (channel.tryLock(LOCKED_BYTE, 1, false) == null) {
       if (System.nanoTime() - deadline > 0) {
         return false;
       }
@@ -131,7 +134,7 @@ public final class FolderLock implements AutoCloseable {
    */
   public static Optional<Holder> holder(Path run) throws IOException {
     try (FileChannel channel = FileChannel.open(run.resolve(NAME), StandardOpenOption.READ)) {
-      FileLock shared = channel.tryLock(0, Long.MAX_VALUE, true);
+      FileLock shared = channel.tryLock(LOCKED_BYTE, 1, true);
       if (shared != null) {
         return Optional.empty();
       }

@@ -3,6 +3,8 @@ package io.stillpoint.launcher.data;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.server.config.ConfigurationFile;
+import io.stillpoint.support.config.Platform;
+import io.stillpoint.support.config.Platform.FileStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,9 +18,7 @@ import java.util.stream.Stream;
  * to one of the server's groups, as by Kubernetes' {@code fsGroup}. That group may write anywhere.
  */
 final class PermissionCheck {
-  private static final int GROUP_WRITE = 0020;
-  private static final int OTHERS_WRITE = 0002;
-  private static final int GROUP_OR_OTHERS_ENTER = 0011;
+
   private static final int STICKY = 01000;
   private static final int SET_GROUP_ID = 02000;
 
@@ -27,12 +27,12 @@ final class PermissionCheck {
   private final boolean sharedWithGroup;
 
   PermissionCheck(Path root) throws IOException {
-    ProcessAccess process = ProcessAccess.current();
+    Platform.User process = Platform.user();
     this.root = root;
     uid = process.uid();
     sharedWithGroup =
-        process.groups().contains(id(root, "gid"))
-            && ((mode(root) & SET_GROUP_ID) != 0 || (id(root, "uid") == 0 && uid != 0));
+        process.groups().contains(Platform.status(root).gid())
+            && ((mode(root) & SET_GROUP_ID) != 0 || (Platform.status(root).uid() == 0 && uid != 0));
   }
 
   /**
@@ -79,9 +79,13 @@ final class PermissionCheck {
 
   private void check(Path path) throws IOException, LaunchException {
     int mode = mode(path);
-    boolean trustedGroup = sharedWithGroup && id(path, "gid") == id(root, "gid");
-    int forbidden = trustedGroup || isOutOfReach(path) ? OTHERS_WRITE : GROUP_WRITE | OTHERS_WRITE;
-    if ((mode & forbidden) != 0 && !ProcessAccess.isMountedReadOnly(path)) {
+    boolean trustedGroup =
+        sharedWithGroup && Platform.status(path).gid() == Platform.status(root).gid();
+    int forbidden =
+        trustedGroup || isOutOfReach(path)
+            ? FileStatus.OTHERS_WRITE
+            : FileStatus.GROUP_WRITE | FileStatus.OTHERS_WRITE;
+    if ((mode & forbidden) != 0 && !Platform.isMountedReadOnly(path)) {
       throw unsafe(
           path
               + " is writable by other users (mode "
@@ -90,8 +94,8 @@ final class PermissionCheck {
               + (trustedGroup ? "o-w " : "go-w ")
               + path);
     }
-    long owner = id(path, "uid");
-    if (owner != uid && owner != 0 && !ProcessAccess.isMountedReadOnly(path)) {
+    long owner = Platform.status(path).uid();
+    if (owner != uid && owner != 0 && !Platform.isMountedReadOnly(path)) {
       throw unsafe(
           path
               + " belongs to another user (uid "
@@ -109,16 +113,12 @@ final class PermissionCheck {
    */
   private static boolean isOutOfReach(Path path) throws IOException {
     return Files.isRegularFile(path)
-        && Files.getAttribute(path, "unix:nlink").equals(1)
-        && (mode(path.toRealPath().resolveSibling(".")) & GROUP_OR_OTHERS_ENTER) == 0;
-  }
-
-  private static long id(Path path, String kind) throws IOException {
-    return Integer.toUnsignedLong((Integer) Files.getAttribute(path, "unix:" + kind));
+        && Platform.status(path)
+            .isOutOfReachIn(Platform.status(path.toRealPath().resolveSibling(".")));
   }
 
   private static int mode(Path path) throws IOException {
-    return (Integer) Files.getAttribute(path, "unix:mode");
+    return Platform.status(path).mode();
   }
 
   private static LaunchException unsafe(String message) {

@@ -1,6 +1,7 @@
 package io.stillpoint.launcher.data;
 
 import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.support.config.Platform;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -66,7 +67,7 @@ final class TempFolderKeepAlive implements AutoCloseable {
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
       try {
-        Files.setPosixFilePermissions(file, Files.getPosixFilePermissions(file));
+        Platform.setPermissions(file, Platform.permissions(file));
       } catch (IOException e) {
         // Best effort, as for folders.
       }

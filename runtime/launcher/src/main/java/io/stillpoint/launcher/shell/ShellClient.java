@@ -2,6 +2,7 @@ package io.stillpoint.launcher.shell;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.support.config.Platform;
 import java.io.BufferedReader;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -77,6 +78,10 @@ public final class ShellClient implements AutoCloseable {
     try (ShellClient client = connect(server)) {
       BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, charset));
       while (true) {
+        if (!Platform.isPosix() && System.console() != null) {
+          // JLine would need a native library here, and the Windows console edits lines itself.
+          System.err.print(TerminalShell.PROMPT);
+        }
         String line = lines.readLine();
         if (line == null || line.strip().equals("exit") || line.strip().equals("quit")) {
           return status;

@@ -1,9 +1,12 @@
 package io.stillpoint.launcher.shell;
 
 import io.stillpoint.launcher.data.FolderLock;
+import io.stillpoint.launcher.data.LeftoverFolders;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.support.config.Platform;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,7 +17,8 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Implements {@code stop}: sends SIGTERM to the holder of the data folder's lock and waits for it
- * to exit. It does not use the shell, so it also works during startup.
+ * to exit. It does not use the shell, so it also works during startup. Windows has no such signal,
+ * so there it sends {@code server:stop}.
  */
 public final class StopCommand {
   /** Longer than the server's own shutdown timeout. The time of a drain is added. */
@@ -41,7 +45,9 @@ public final class StopCommand {
                             + holder.pid()
                             + ", which cannot be seen from here (another container?). Run"
                             + " 'server:stop' in its shell, or stop it where it was started."));
-    if (!process.destroy()) {
+    if (!Platform.isPosix()) {
+      requestStop(new LocalServer(data));
+    } else if (!process.destroy()) {
       throw failed("no permission to stop process " + holder.pid());
     }
     if (!exitsWithin(process, TIMEOUT)) {
@@ -50,13 +56,27 @@ public final class StopCommand {
         throw failed(
             "process "
                 + holder.pid()
-                + " received SIGTERM but is still running after "
+                + " was asked to stop but is still running after "
                 + TIMEOUT.plus(drain).toSeconds()
                 + " s");
       }
     }
+    if (!Platform.isPosix()) {
+      LeftoverFolders.deleteIfAbandoned(data);
+    }
     out.println("Stopped the server on " + data + ".");
     return ExitStatus.OK.code();
+  }
+
+  private static void requestStop(LocalServer server) throws LaunchException {
+    try (ShellClient client =
+        ShellClient.connect(server, OutputStream.nullOutputStream(), System.err)) {
+      if (client.run("server:stop") != ExitStatus.OK.code()) {
+        throw failed("the server on " + server + " refused to stop");
+      }
+    } catch (IOException e) {
+      // A stopping server may close the connection first. The caller checks that it exits.
+    }
   }
 
   private static Optional<FolderLock.Holder> holderOf(Path data) throws LaunchException {

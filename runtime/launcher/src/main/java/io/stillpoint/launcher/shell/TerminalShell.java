@@ -2,13 +2,13 @@ package io.stillpoint.launcher.shell;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.support.config.Platform;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Level;
@@ -31,7 +31,7 @@ import org.jline.terminal.TerminalBuilder;
  * At the prompt it clears the line. Ctrl-D or {@code exit} quits.
  */
 final class TerminalShell {
-  private static final String PROMPT = "stillpoint> ";
+  static final String PROMPT = "stillpoint> ";
 
   /** The conventional exit status after Ctrl-C (128 + SIGINT). */
   private static final int INTERRUPTED = 130;
@@ -109,9 +109,7 @@ final class TerminalShell {
     Path file = server.history();
     try {
       if (!Files.exists(file)) {
-        Files.createFile(
-            file,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.createFile(file, Platform.privateFile());
       }
       reader.setVariable(LineReader.HISTORY_FILE, file.toAbsolutePath());
     } catch (IOException | UnsupportedOperationException e) {

@@ -1,13 +1,12 @@
 package io.stillpoint.plugins.jar;
 
+import io.stillpoint.support.config.Platform;
+import io.stillpoint.support.config.Platform.FileStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -45,20 +44,23 @@ public record DeployFolder(Path path) {
         throw new RejectedJarException(
             file + " is not a regular file; replace it with a copy of the jar.");
       }
-      UserPrincipal owner = Files.getOwner(file, LinkOption.NOFOLLOW_LINKS);
-      if (!owner.equals(Files.getOwner(path)) && !owner.getName().equals("root")) {
+      if (!Platform.isPosix()) {
+        // The launcher has closed the whole data folder to other users.
+        return;
+      }
+      FileStatus jar = Platform.status(file, LinkOption.NOFOLLOW_LINKS);
+      FileStatus folder = Platform.status(path);
+      if (jar.uid() != folder.uid() && jar.uid() != 0) {
         throw new RejectedJarException(
             file
                 + " belongs to "
-                + owner.getName()
+                + Platform.owner(file).getName()
                 + ", who could change it. Use chown to give it to the owner of deploy/.");
       }
-      Set<PosixFilePermission> modes =
-          Files.getPosixFilePermissions(file, LinkOption.NOFOLLOW_LINKS);
-      if ((modes.contains(PosixFilePermission.GROUP_WRITE)
-              && !groupCanReplace(file)
-              && !isOutOfReach(file))
-          || modes.contains(PosixFilePermission.OTHERS_WRITE)) {
+      if ((jar.hasAny(FileStatus.GROUP_WRITE)
+              && !groupCanReplace(jar, folder)
+              && !jar.isOutOfReachIn(folder))
+          || jar.hasAny(FileStatus.OTHERS_WRITE)) {
         throw new RejectedJarException(
             file + " is writable by other users, who could change it. Run: chmod go-w " + file);
       }
@@ -67,17 +69,8 @@ public record DeployFolder(Path path) {
     }
   }
 
-  /** Returns whether the file has no other name, and only the folder's owner can enter it. */
-  private boolean isOutOfReach(Path file) throws IOException {
-    Set<PosixFilePermission> modes = Files.getPosixFilePermissions(path);
-    return !modes.contains(PosixFilePermission.GROUP_EXECUTE)
-        && !modes.contains(PosixFilePermission.OTHERS_EXECUTE)
-        && Files.getAttribute(file, "unix:nlink").equals(1);
-  }
-
   /** Returns whether the file's group may write to the folder, which the launcher has approved. */
-  private boolean groupCanReplace(Path file) throws IOException {
-    return Files.getPosixFilePermissions(path).contains(PosixFilePermission.GROUP_WRITE)
-        && Files.getAttribute(path, "posix:group").equals(Files.getAttribute(file, "posix:group"));
+  private static boolean groupCanReplace(FileStatus file, FileStatus folder) {
+    return folder.hasAny(FileStatus.GROUP_WRITE) && folder.gid() == file.gid();
   }
 }

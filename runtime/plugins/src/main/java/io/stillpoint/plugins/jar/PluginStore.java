@@ -1,15 +1,14 @@
 package io.stillpoint.plugins.jar;
 
 import io.stillpoint.support.config.DurableFiles;
+import io.stillpoint.support.config.Platform;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -113,10 +112,10 @@ public final class PluginStore {
       content.writeTo(out);
     }
     Source.Stored stored = new Source.Stored(HexFormat.of().formatHex(digest.digest()));
-    sync(incoming);
+    Platform.sync(incoming);
     Files.move(incoming, fileOf(stored), StandardCopyOption.ATOMIC_MOVE);
-    sync(folder);
-    sync(folder.resolve(".."));
+    Platform.sync(folder);
+    Platform.sync(folder.resolve(".."));
     justWritten.add(stored);
     return stored;
   }
@@ -184,12 +183,6 @@ public final class PluginStore {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("the Java platform must support SHA-256", e);
-    }
-  }
-
-  private static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
     }
   }
 }

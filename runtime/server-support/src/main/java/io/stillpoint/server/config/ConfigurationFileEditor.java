@@ -1,19 +1,18 @@
 package io.stillpoint.server.config;
 
 import io.stillpoint.support.config.DurableFiles;
+import io.stillpoint.support.config.Platform;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.FileAttribute;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -77,12 +76,10 @@ public final class ConfigurationFileEditor {
     if (exists && !Files.isWritable(target)) {
       throw new AccessDeniedException(target.toString());
     }
-    Set<PosixFilePermission> mode =
-        exists
-            ? Files.getPosixFilePermissions(target)
-            : PosixFilePermissions.fromString("rw-------");
-    DurableFiles.replace(target, content, PosixFilePermissions.asFileAttribute(mode));
+    FileAttribute<?>[] mode =
+        exists ? new FileAttribute<?>[] {Platform.permissions(target)} : Platform.privateFile();
+    DurableFiles.replace(target, content, mode);
     // The umask may have narrowed the mode.
-    Files.setPosixFilePermissions(target, mode);
+    Platform.setPermissions(target, mode);
   }
 }

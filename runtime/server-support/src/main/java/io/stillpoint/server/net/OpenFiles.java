@@ -1,8 +1,7 @@
 package io.stillpoint.server.net;
 
+import io.stillpoint.support.config.Platform;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -11,7 +10,7 @@ import java.util.regex.Pattern;
  * the descriptors; the rest are reserved for the admin listener, databases, logs and the shell.
  */
 public final class OpenFiles {
-  private static final Path LIMITS = Path.of("/proc/self/limits");
+
   private static final Pattern SOFT_LIMIT = Pattern.compile("(?m)^Max open files +(\\d{1,9}) ");
 
   private OpenFiles() {}
@@ -21,9 +20,8 @@ public final class OpenFiles {
    */
   public static int connectionLimit() {
     try {
-      return connectionLimit(Files.readString(LIMITS));
+      return connectionLimit(String.join("\n", Platform.proc("self/limits")));
     } catch (IOException e) {
-      // Not Linux.
       return Integer.MAX_VALUE;
     }
   }

@@ -5,14 +5,12 @@ import static java.util.Objects.requireNonNull;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.support.config.Platform;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -148,24 +146,17 @@ public final class KeyFolder {
 
   /** Replaces a file atomically and durably. Only its owner can read it. */
   private void write(String name, Collection<String> lines) throws IOException {
-    Files.createDirectories(
-        folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    Files.createDirectories(folder, Platform.privateFolder());
     Path temporary = Files.createTempFile(folder, name, null);
     try {
       Files.write(temporary, lines);
-      sync(temporary);
+      Platform.sync(temporary);
       Files.move(temporary, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     } finally {
       Files.deleteIfExists(temporary);
     }
-    sync(folder);
-    sync(requireNonNull(folder.toAbsolutePath().getParent()));
-  }
-
-  private static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
+    Platform.sync(folder);
+    Platform.sync(requireNonNull(folder.toAbsolutePath().getParent()));
   }
 
   /** Returns the master key, provided that it is the one that protects the active keys. */
