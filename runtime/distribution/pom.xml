@@ -11,7 +11,7 @@
   <artifactId>stillpoint-distribution</artifactId>
   <packaging>pom</packaging>
   <name>Stillpoint server</name>
-  <description>The archive of the server, with its SBOM and checksums</description>
+  <description>The archives and the npm package of the server, with its SBOM and checksums</description>
 
   <properties>
     <internal.module>false</internal.module>
@@ -236,11 +236,20 @@
               <target>
                 <property name="base" location="${project.build.directory}/${project.build.finalName}"/>
                 <copy file="${project.basedir}/../../runtime/launcher/target/${project.build.finalName}.tar.gz" tofile="${base}.tar.gz" overwrite="true"/>
+                <exec executable="${project.basedir}/pack" outputproperty="packed.platform" logError="true" failonerror="true">
+                  <env key="JAVA_HOME" value="${java.home}"/>
+                  <arg value="${base}.tar.gz"/>
+                  <arg value="${project.build.directory}"/>
+                </exec>
                 <checksum algorithm="SHA-256" fileext=".sha256" format="MD5SUM" forceoverwrite="true">
                   <file file="${base}.tar.gz"/>
+                  <file file="${base}-${packed.platform}.tar.gz"/>
+                  <file file="${base}-${packed.platform}.tgz"/>
                   <file file="${base}-cyclonedx.json"/>
                 </checksum>
                 <attachartifact file="${base}.tar.gz" type="tar.gz"/>
+                <attachartifact file="${base}-${packed.platform}.tar.gz" classifier="${packed.platform}" type="tar.gz"/>
+                <attachartifact file="${base}-${packed.platform}.tgz" classifier="${packed.platform}" type="tgz"/>
               </target>
             </configuration>
           </execution>

@@ -21,8 +21,10 @@
       <directory>${project.basedir}/../..</directory>
       <outputDirectory/>
       <includes>
+        <include>.dockerignore</include>
         <include>CHANGELOG.md</include>
         <include>CONTRIBUTING.md</include>
+        <include>Dockerfile</include>
         <include>LICENSE</include>
         <include>README.md</include>
         <include>SECURITY.md</include>
@@ -48,6 +50,10 @@
         <include>examples/tenants/trust.json</include>
         <include>examples/testcontainers/pom.xml</include>
         <include>examples/testcontainers/src/*.java</include>
+        <include>examples/vitest/*.js</include>
+        <include>examples/vitest/items.json</include>
+        <include>examples/vitest/package.json</include>
+        <include>examples/vitest/template.yaml</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
@@ -56,6 +62,7 @@
       <directory>${project.basedir}/../..</directory>
       <outputDirectory/>
       <includes>
+        <include>bin/make-jre</include>
         <include>bin/stillpoint</include>
         <include>bin/stillpoint.cmd</include>
         <include>examples/disaster-recovery/run</include>

@@ -1,12 +1,20 @@
-# Build in the unpacked archive. See docs/operating/containers.md.
+# Build in a checkout or in the unpacked archive. See docs/operating/containers.md.
 FROM debian:bookworm-slim AS java
-RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless
-# Only Debian's installed trust store has the certificate authorities. The class cache builds on the runtime's own.
-RUN jlink --output /opt/java --no-header-files --no-man-pages \
-      --add-modules java.se,jdk.crypto.ec,jdk.management \
-      --add-modules jdk.naming.dns,jdk.net,jdk.security.auth,jdk.unsupported \
- && cp --remove-destination /etc/ssl/certs/java/cacerts /opt/java/lib/security/cacerts \
- && /opt/java/bin/java -Xshare:dump
+RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven
+COPY bin/make-jre /usr/local/bin/
+RUN make-jre /opt/java
+
+FROM java AS server
+WORKDIR /source
+COPY . .
+RUN mkdir /opt/stillpoint && cp -R bin LICENSE /opt/stillpoint \
+ && if [ -f pom.xml ]; then \
+      mvn -ntp -B package -DskipTests -Dassembly.skipAssembly -P '!analysis' -pl runtime/launcher -am \
+      && cp -R runtime/launcher/target/stillpoint/* runtime/launcher/src/main/dist/THIRD-PARTY.md /opt/stillpoint; \
+    else \
+      cp -R bundles lib THIRD-PARTY.md /opt/stillpoint; \
+    fi \
+ && chmod -R a+rX /opt/stillpoint
 
 FROM debian:bookworm-slim
 RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/* \
@@ -14,11 +22,7 @@ RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf 
  && useradd --uid 10001 --gid 10001 --no-create-home --home-dir /var/lib/stillpoint stillpoint \
  && install -d -m 0700 -o stillpoint -g stillpoint /var/lib/stillpoint /var/lib/stillpoint/etc
 COPY --from=java /opt/java /opt/java
-
-COPY LICENSE THIRD-PARTY.md /opt/stillpoint/
-COPY bin /opt/stillpoint/bin
-COPY lib /opt/stillpoint/lib
-COPY bundles /opt/stillpoint/bundles
+COPY --from=server /opt/stillpoint /opt/stillpoint
 
 ENV JAVA_HOME=/opt/java \
     LANG=C.UTF-8 \

@@ -1,0 +1,65 @@
+'use strict';
+// index.d.ts documents this module. It is CommonJS, so that both import and require can load it.
+
+const { once } = require('node:events');
+const http = require('node:http');
+const { text } = require('node:stream/consumers');
+const { fileURLToPath } = require('node:url');
+const { ServerProcess } = require('./server-process.js');
+
+/** Allows for many parallel starts on a slow machine. */
+const DEFAULT_TIMEOUT_MS = 300_000;
+const MAX_TIMEOUT_MS = 2 ** 31 - 1;
+
+async function start(options = {}) {
+  const { args, timeout, log } = parseOptions(options);
+  const server = new ServerProcess(args, log);
+  const endpoint = await server.awaitEndpoint(timeout);
+  return {
+    endpoint,
+    clientConfig: { endpoint, region: 'us-east-1', credentials: { accessKeyId: 'local', secretAccessKey: 'local' } },
+    async reset() {
+      try {
+        // Another server may have taken the port of one that has ended.
+        server.requireRunning();
+        await requestReset(endpoint, timeout);
+      } catch (cause) {
+        throw new Error(`Cannot reset Stillpoint: ${cause.message}`, { cause });
+      }
+    },
+    stop: () => server.stop(),
+  };
+}
+
+function parseOptions(options) {
+  check(Object.prototype.toString.call(options) === '[object Object]', "expected options, as in { seed: 'template.yaml' }");
+  const { seed = [], port = 0, timeout = DEFAULT_TIMEOUT_MS, log, ...others } = options;
+  const [unknown] = Object.keys(others);
+  check(unknown === undefined, `unknown option '${unknown}'. The options are seed, port, timeout and log`);
+  check(Number.isInteger(timeout) && timeout > 0 && timeout <= MAX_TIMEOUT_MS, `timeout takes 1 to ${MAX_TIMEOUT_MS} ms`);
+  check(log === undefined || typeof log === 'function', 'log takes a function');
+  const paths = [seed].flat().map((each) => (each?.href ? fileURLToPath(each.href) : each));
+  check(paths.every((path) => typeof path === 'string' && path !== ''), 'seed takes paths or file URLs');
+  return { args: ['--dev', `--port=${port}`, '--admin-port=0', ...paths.map((path) => `--seed=${path}`)], timeout, log };
+}
+
+function check(condition, problem) {
+  if (!condition) {
+    throw new TypeError(`Cannot start Stillpoint: ${problem}.`);
+  }
+}
+
+/** Avoids fetch, which tests often replace, and which leaves its connection open. */
+async function requestReset(endpoint, timeout) {
+  const headers = { 'Content-Type': 'application/x-amz-json-1.0', 'X-Amz-Target': 'Stillpoint.Reset' };
+  const request = http.request(endpoint, { method: 'POST', headers, agent: false, timeout });
+  request.on('timeout', () => request.destroy(new Error(`no answer within ${timeout} ms.`)));
+  const [response] = await once(request.end('{}'), 'response');
+  request.on('error', (error) => response.destroy(error));
+  const body = await text(response);
+  if (response.statusCode !== 200) {
+    throw new Error(JSON.parse(body).message ?? body);
+  }
+}
+
+module.exports = { start };
