@@ -8,12 +8,11 @@ import io.stillpoint.launcher.framework.SeedClient;
 import io.stillpoint.launcher.framework.StartupProgress;
 import io.stillpoint.server.config.Development;
 import io.stillpoint.server.config.ServerKeys;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -21,7 +20,7 @@ import org.osgi.framework.BundleException;
 
 /**
  * Runs a development server for the JUnit extension, with the working directory as its temporary
- * data folder. It stops when its standard input ends, so it does not outlive a killed parent.
+ * data folder. A {@link ParentPipe} stops it when its standard input ends.
  *
  * <p>Each line of that input is a request, and gets a line of output that begins with {@value
  * #DONE}. A failure ends the process.
@@ -53,22 +52,25 @@ final class ChildServer {
           folder + " is not the extension's folder. It would be deleted.");
     }
     LibraryPreloader.start();
+    BlockingQueue<String> requests = new LinkedBlockingQueue<>();
     try {
-      new Server(Invocation.parse("--dev", "--port=0"), LauncherOptions.DEFAULT_PROGRAM)
+      new Server(
+              Invocation.parse("--dev", "--port=0"),
+              LauncherOptions.DEFAULT_PROGRAM,
+              Optional.of(new ParentPipe(requests::add)))
           .run(
               DataFolder.temporary(folder),
-              (address, context) -> new ChildServer(address, context).serve());
+              (address, context) -> new ChildServer(address, context).serve(requests));
     } catch (LaunchException e) {
       System.err.println(e.getMessage());
       System.exit(e.status().code());
     }
   }
 
-  private void serve() {
-    BufferedReader input =
-        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+  private void serve(BlockingQueue<String> requests) {
     try {
-      for (String line = input.readLine(); line != null; line = input.readLine()) {
+      while (true) {
+        String line = requests.take();
         String[] words = line.split(" ", 2);
         if (words[0].equals("reset")) {
           reset();
@@ -77,11 +79,10 @@ final class ChildServer {
         }
         System.out.println(DONE + address);
       }
-    } catch (IOException | LaunchException | BundleException | InterruptedException e) {
+    } catch (LaunchException | BundleException | InterruptedException e) {
       System.err.println(e.getMessage());
       System.exit(ExitStatus.FAILED.code());
     }
-    System.exit(ExitStatus.OK.code());
   }
 
   private void reset() throws BundleException, LaunchException, InterruptedException {

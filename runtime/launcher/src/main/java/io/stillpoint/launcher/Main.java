@@ -67,7 +67,9 @@ public final class Main {
         System.out.println(Banner.title() + " on Java " + Runtime.version());
         yield ExitStatus.OK.code();
       }
-      case START -> new Server(invocation, program).run(address -> {});
+      case START ->
+          new Server(invocation, program, ParentPipe.requestedBy(System.getenv()))
+              .run(address -> {});
       case STOP -> StopCommand.run(invocation.dataFolder(), System.out);
       case SHELL -> ShellClient.interactive(new LocalServer(invocation.dataFolder()));
       case EXEC -> ShellClient.exec(new LocalServer(invocation.dataFolder()), invocation.command());

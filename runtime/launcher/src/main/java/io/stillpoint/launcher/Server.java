@@ -41,15 +41,17 @@ final class Server {
 
   private final Invocation invocation;
   private final String program;
+  private final Optional<ParentPipe> parent;
 
   /** The token of the link that {@code --dev} prints. */
   private final Optional<String> signInToken;
 
   private final Terminal terminal = new Terminal(System.out, System.err);
 
-  Server(Invocation invocation, String program) {
+  Server(Invocation invocation, String program, Optional<ParentPipe> parent) {
     this.invocation = invocation;
     this.program = program;
+    this.parent = parent;
     signInToken = invocation.dev() ? Optional.of(UUID.randomUUID().toString()) : Optional.empty();
   }
 
@@ -78,6 +80,7 @@ final class Server {
       ServerFramework framework =
           ServerFramework.create(Distribution.find(), folder, frameworkProperties());
       onSignal = ShutdownHook.install(() -> shutDown(framework, folder, log));
+      parent.ifPresent(ParentPipe::watch);
       try {
         StartupProgress progress = new StartupProgress(invocation.startTimeout(), terminal::warn);
         framework.start(progress);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.net.URI;
+import java.util.Optional;
 
 /**
  * Exercises a throwaway server, so that the JVM can archive the classes that a real server needs.
@@ -34,7 +35,8 @@ final class TrainingRun {
 
   public static void main(String[] args) throws LaunchException {
     LibraryPreloader.start();
-    new Server(Invocation.parse(args), LauncherOptions.DEFAULT_PROGRAM).run(TrainingRun::train);
+    new Server(Invocation.parse(args), LauncherOptions.DEFAULT_PROGRAM, Optional.empty())
+        .run(TrainingRun::train);
     // The server was stopped before the training ended.
     System.exit(ExitStatus.FAILED.code());
   }
