@@ -5,10 +5,6 @@ import static io.stillpoint.console.command.Services.require;
 import io.stillpoint.backup.admin.Seeds;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
-import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.triggers.admin.Triggers;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -24,27 +20,11 @@ import picocli.CommandLine.Command;
         "The triggers of seeded tables are created again. Running backups are canceled, and complete ones stay.",
     footer = "  dev:reset")
 public final class DevReset extends ShellCommand {
-  @Reference volatile Optional<Triggers> triggerService;
 
   @Reference volatile Optional<Seeds> seedService;
 
   @Override
   protected String execute() {
-    Triggers triggers = require(triggerService);
-    List<Triggers.Summary> earlier = triggers.list();
-    List<String> lines = new ArrayList<>(require(seedService).reset());
-    for (Triggers.Summary trigger : earlier) {
-      triggers.delete(trigger.id());
-      try {
-        lines.add(
-            triggers.create(trigger.definition(), new Triggers.Start.TrimHorizon())
-                + " replaces "
-                + trigger.id()
-                + ".");
-      } catch (AdminException e) {
-        lines.add("Deleted " + trigger.id() + ". " + e.getMessage());
-      }
-    }
-    return String.join("\n", lines);
+    return String.join("\n", require(seedService).reset());
   }
 }

@@ -12,7 +12,9 @@ import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.job.JobHandler.Attempt;
 import io.stillpoint.engine.job.JobHandler.Step;
+import io.stillpoint.engine.job.JobHandler.Work;
 import io.stillpoint.engine.job.transfer.Pipeline;
 import io.stillpoint.engine.job.transfer.Range;
 import io.stillpoint.engine.job.transfer.Sink;
@@ -20,8 +22,6 @@ import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.job.transfer.TableSink;
 import io.stillpoint.engine.job.transfer.Watermark;
 import io.stillpoint.engine.time.Countdown;
-import io.stillpoint.format.table.IndexDefinition;
-import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
@@ -222,14 +222,7 @@ final class LoadHandler extends BackupJobHandler {
           RecoveredTable.withSettings(
               table, TableDocument.decode(Bytes.utf8(saved)), context.now());
     }
-    List<IndexDefinition> indexes =
-        table.indexes().stream().map(index -> index.with(IndexStatus.ACTIVE, false)).toList();
-    context.host().invalidateSizes(table.id());
-    LocatedTable active =
-        alter(
-            target.copy(),
-            table.withIndexes(indexes, table.nextSpace()).withStatus(TableStatus.ACTIVE, null));
-    context.host().announce(active);
+    context.host().activate(target.copy(), table);
     context.onStep().accept(BackupStep.ACTIVATED);
     return completeActivated();
   }

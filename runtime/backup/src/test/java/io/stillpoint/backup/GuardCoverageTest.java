@@ -32,7 +32,7 @@ class GuardCoverageTest extends BackupFixture {
           "|",
           "List(?!Tags).*",
           "Describe(Limits|Endpoints|Backup|Export|Import)",
-          "CreateTable|ImportTable|DeleteBackup|RestoreTableFromBackup",
+          "CreateTable|ImportTable|DeleteBackup|RestoreTableFromBackup|Reset",
           ".*(GlobalTable|AutoScaling|Bulk).*|(Enable|Disable|Update)Kinesis.*|PutResourcePolicy");
 
   /** Each operation ignores the members that it does not know. */

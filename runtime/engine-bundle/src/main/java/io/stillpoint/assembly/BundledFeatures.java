@@ -1,6 +1,7 @@
 package io.stillpoint.assembly;
 
 import io.stillpoint.backup.request.BackupFeature;
+import io.stillpoint.backup.seed.ResetFeature;
 import io.stillpoint.engine.feature.Feature;
 import io.stillpoint.engine.feature.Features;
 import io.stillpoint.migration.MigrationFeature;
@@ -15,8 +16,11 @@ public final class BundledFeatures implements Features {
   private final List<Feature> features;
 
   @Activate
-  public BundledFeatures(@Reference BackupFeature backups, @Reference MigrationFeature migrations) {
-    features = List.of(backups, migrations);
+  public BundledFeatures(
+      @Reference BackupFeature backups,
+      @Reference MigrationFeature migrations,
+      @Reference ResetFeature reset) {
+    features = List.of(backups, migrations, reset);
   }
 
   @Override

@@ -94,6 +94,8 @@ final class SecuredServer implements AutoCloseable {
         String name = (String) type.getMethod("apiName").invoke(operation);
         targets.put(name, type.getMethod("targetPrefix").invoke(operation) + name);
       }
+      // It exists only with --dev. ResetIT checks who may call it.
+      targets.remove("Reset");
     }
   }
 

@@ -22,8 +22,8 @@ public interface Seeds {
   List<String> load(List<Path> paths);
 
   /**
-   * Deletes all tables with their streams, and loads the folder of {@code --seed} again, if any.
-   * Refused without {@code --dev}.
+   * Deletes the tables of the development instance with their streams, and loads the seed of {@code
+   * --seed} again, if any. Changes nothing without {@code --dev}, or if that seed is invalid.
    */
   List<String> reset();
 

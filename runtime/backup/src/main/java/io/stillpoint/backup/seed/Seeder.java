@@ -1,27 +1,29 @@
 package io.stillpoint.backup.seed;
 
+import static io.stillpoint.backup.seed.SeedLoader.ACCOUNT;
+
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupJob;
 import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.admin.Seeds;
-import io.stillpoint.backup.files.LocalFiles;
 import io.stillpoint.backup.request.BackupOperations;
-import io.stillpoint.engine.admin.AccessKeys;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.admin.JobState;
-import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
+import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
-import io.stillpoint.engine.dynamodb.LocalClient;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.feature.DevelopmentInstance;
 import io.stillpoint.engine.feature.FeatureHost;
+import io.stillpoint.engine.feature.ResetListener;
 import io.stillpoint.engine.job.transfer.TableData;
-import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.request.RequestHandler;
-import io.stillpoint.engine.request.Role;
+import io.stillpoint.engine.request.FeatureException;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
@@ -36,16 +38,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
-/** Implements {@link Seeds}. */
-@Component
+/** Implements {@link Seeds}. Loads and resets take turns. */
+@Component(service = {Seeds.class, Seeder.class})
 public final class Seeder implements Seeds {
-  private static final String ACCOUNT = Caller.DEFAULT_ACCOUNT;
   private static final Retry WHILE_BUSY =
       Retry.on(RuntimeException.class, Seeder::isBusy)
           .withBackoff(new Backoff(Duration.ofMillis(5), Duration.ofMillis(200)));
@@ -55,53 +60,67 @@ public final class Seeder implements Seeds {
 
   private final BundleContext context;
   private final FeatureHost host;
+  private final DevelopmentInstance development;
   private final TableOperations tables;
   private final BackupService service;
-  private final BackupOperations backups;
   private final Jobs jobs;
-  private final AccessKeys keys;
-  private final RequestHandler requests;
+  private final SeedLoader loader;
+  private final Semaphore turn = new Semaphore(1, true);
 
+  /**
+   * Creates the service.
+   *
+   * @param unused defines the rule for UpdateContinuousBackups, which seeds need
+   */
   @Activate
   public Seeder(
       BundleContext context,
       @Reference FeatureHost host,
+      @Reference DevelopmentInstance development,
       @Reference TableOperations tables,
       @Reference BackupService service,
-      @Reference BackupOperations backups,
       @Reference Jobs jobs,
-      @Reference AccessKeys keys,
-      @Reference RequestHandler requests) {
+      @Reference BackupOperations unused) {
     this.context = context;
     this.host = host;
+    this.development = development;
     this.tables = tables;
     this.service = service;
-    this.backups = backups;
     this.jobs = jobs;
-    this.keys = keys;
-    this.requests = requests;
+    loader = new SeedLoader(host, tables, service, jobs);
   }
 
   private static <T> T run(Supplier<T> command) {
     return AdminErrors.translate("table:list", command);
   }
 
+  private List<String> inTurn(Supplier<List<String>> work) {
+    try {
+      if (!turn.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+        throw new ServiceException(
+            ErrorType.SERVICE_UNAVAILABLE, "Earlier resets are still running.");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ServiceException(ErrorType.SERVICE_UNAVAILABLE, "The server is stopping.");
+    }
+    try {
+      return work.get();
+    } finally {
+      turn.release();
+    }
+  }
+
   @Override
-  public synchronized List<String> load(List<Path> paths) {
-    Seed seed = read(paths);
-    return loadAll(seed.tables(), seed.notes());
+  public List<String> load(List<Path> paths) {
+    return run(() -> inTurn(() -> loadMissing(loader.read(paths))));
   }
 
-  private Seed read(List<Path> paths) {
-    return Seed.read(
-        paths, request -> tables.withStreamAndTags(tables.define(ACCOUNT, request, null), request));
-  }
-
-  /** Tries every table, so that one bad file costs only its own. A failure includes all lines. */
-  private List<String> loadAll(List<SeedTable> seed, List<String> earlierLines) {
-    List<String> lines = new ArrayList<>(earlierLines);
+  /** Tries every table, so that a failure costs only its own. The error includes all lines. */
+  private List<String> loadMissing(Seed seed) {
+    List<String> lines = new ArrayList<>(seed.notes());
     boolean failed = false;
-    for (SeedTable table : seed) {
+    for (SeedTable table : seed.tables()) {
       try {
         lines.add(run(() -> loadUnlessPresent(table)));
       } catch (AdminException e) {
@@ -116,9 +135,14 @@ public final class Seeder implements Seeds {
   }
 
   private String loadUnlessPresent(SeedTable table) {
+    if (development.isEnabled() && development.isPrivate()) {
+      return loadDirectly(table, this::isLeftover);
+    }
     try {
       if (!exists(table)) {
-        return create(table);
+        loader.loadAsJob(table, awaitInstance(table));
+        awaitSettled(table.name());
+        return loaded(table);
       }
     } catch (AdminException | ServiceException e) {
       // Another server with the same seed may have been faster.
@@ -126,7 +150,40 @@ public final class Seeder implements Seeds {
         throw e;
       }
     }
-    return "Kept the existing table '" + table.name() + "'.";
+    return kept(table.name());
+  }
+
+  /** Loads a table of the development instance, unless a table that must stay has its name. */
+  private String loadDirectly(SeedTable table, Predicate<TableRegistration> replaceable) {
+    Deadline deadline = Deadline.after(TIMEOUT);
+    return WHILE_BUSY.call(
+        deadline,
+        () -> {
+          Optional<TableRegistration> existing =
+              host.registration(ACCOUNT, table.name(), TableData.defaultDeadline());
+          if (existing.isPresent()) {
+            if (!DevelopmentInstance.holds(existing.get()) || !replaceable.test(existing.get())) {
+              return kept(table.name());
+            }
+            development.discard(List.of(existing.get()), deadline);
+          }
+          loader.loadDirectly(table);
+          return loaded(table);
+        });
+  }
+
+  /** Returns whether a server has stopped while it deleted a table, or loaded it directly. */
+  private boolean isLeftover(TableRegistration row) {
+    return host.locate(row)
+        .filter(LocatedTable::isLive)
+        .map(LocatedTable::definition)
+        .map(
+            table ->
+                table.status() == TableStatus.CREATING
+                    && table.dueAt() == null
+                    && !table.isMigrating()
+                    && !service.jobs().isBeingLoaded(table.id()))
+        .orElse(true);
   }
 
   /** First waits for the import of an interrupted start, or of another server. */
@@ -142,32 +199,16 @@ public final class Seeder implements Seeds {
     return awaitSettled(table.name());
   }
 
-  private String create(SeedTable table) {
-    // The table's instance may still be connecting.
-    WHILE_BUSY.call(
+  /** Returns the instance for a table, which may still have been connecting. */
+  private String awaitInstance(SeedTable table) {
+    String requested = development.isEnabled() ? DevelopmentInstance.NAME : null;
+    return WHILE_BUSY.call(
         Deadline.after(TIMEOUT),
-        () -> host.backendOf(tables.place(table.name(), null, TableData.defaultDeadline())));
-    if (table.items().isEmpty()) {
-      tables.createTable(ACCOUNT, table.request(), TableData.defaultDeadline());
-      awaitSettled(table.name());
-      return "Created the empty table '" + table.name() + "'.";
-    }
-    BackupJob plan =
-        backups
-            .planImport(ACCOUNT, table.request())
-            .with(BackupJob.Parameter.PATH, LocalFiles.encode(table.items()))
-            .with(BackupJob.Parameter.FORMAT, LocalFiles.BY_NAME.encode());
-    String id =
-        service
-            .startLoading(plan, tables.place(table.name(), null, TableData.defaultDeadline()))
-            .id();
-    JobSummary job = jobs.await(id, running -> true);
-    if (job.stage() != JobState.Stage.COMPLETED) {
-      throw new AdminException(job.problem().orElse("The import did not complete."));
-    }
-    long items = job.progress().done();
-    return String.format(
-        Locale.ROOT, "Loaded %,d item%s into '%s'.", items, items == 1 ? "" : "s", table.name());
+        () -> {
+          String instance = tables.place(table.name(), requested, TableData.defaultDeadline());
+          host.backendOf(instance);
+          return instance;
+        });
   }
 
   /** Waits while a table is being created or deleted, and returns whether it exists. */
@@ -186,59 +227,98 @@ public final class Seeder implements Seeds {
         });
   }
 
+  private static String loaded(SeedTable table) {
+    long items = table.itemCount();
+    return table.items().isEmpty()
+        ? "Created the empty table '" + table.name() + "'."
+        : String.format(
+            Locale.ROOT,
+            "Loaded %,d item%s into '%s'.",
+            items,
+            items == 1 ? "" : "s",
+            table.name());
+  }
+
+  private static String kept(String table) {
+    return "Kept the existing table '" + table + "'.";
+  }
+
   @Override
-  public synchronized List<String> reset() {
-    if (!Development.isEnabled(context::getProperty) || !keys.list().isEmpty() || host.isShared()) {
-      throw new AdminException(
-          "Only a lone server with --dev and without access keys can be reset. Nothing was changed.");
+  public List<String> reset() {
+    return run(() -> reset(account -> true));
+  }
+
+  /**
+   * Resets some accounts, which must include that of the seed.
+   *
+   * @throws ServiceException INTERNAL_SERVER_ERROR if it has stopped halfway. After any other
+   *     failure, nothing was changed
+   */
+  List<String> reset(Predicate<String> accounts) {
+    if (!development.isEnabled() || !development.isPrivate()) {
+      throw ServiceException.validation(
+          "Only a lone server with --dev can be reset. Nothing was changed.");
     }
-    List<SeedTable> seed = read(Development.seed(context::getProperty)).tables();
-    return run(
+    return inTurn(
         () -> {
-          service
-              .jobs()
-              .active(job -> job.kind() != BackupJob.Kind.DELETE)
-              .forEach(job -> service.jobs().cancel(job.id()));
-          List<String> deleting =
-              host.registrations().stream()
-                  .map(table -> WHILE_BUSY.call(Deadline.after(TIMEOUT), () -> delete(table)))
-                  .toList();
-          deleting.forEach(this::awaitSettled);
-          host.discardDeletedStreams();
-          return loadAll(seed, List.of("Deleted all tables."));
+          Seed seed = readOwnSeed();
+          host.catalog(DevelopmentInstance.NAME).values().stream()
+              .filter(table -> table.isLive() && accounts.test(table.definition().account()))
+              .forEach(DevelopmentInstance::requireDiscardable);
+          try {
+            return replaceAll(accounts, seed);
+          } catch (StorageException | ServiceException | FeatureException | AdminException e) {
+            String problem = "The reset has stopped halfway. Repeat it.";
+            throw new ServiceException(
+                ErrorType.INTERNAL_SERVER_ERROR, problem + " Cause: " + e.getMessage(), problem);
+          }
         });
   }
 
-  /** Starts deleting a table unless it is gone or going, and returns its name. */
-  private String delete(TableRegistration row) {
-    TableInfo table =
-        tables
-            .findIfPresent(row.account(), TableRef.of(row.name()), TableData.defaultDeadline())
-            .orElse(null);
-    if (table == null || table.status() == TableStatus.DELETING) {
-      return row.name();
-    } else if (table.definition().swap() != null || table.definition().isMigrating()) {
-      throw new AdminException(
-          "The reset has stopped at table '"
-              + row.name()
-              + "'. End its swap or migration, and repeat the command.");
+  private Seed readOwnSeed() {
+    try {
+      return loader.read(Development.seed(context::getProperty));
+    } catch (AdminException e) {
+      throw ServiceException.validation(
+          "The seed is invalid, so nothing was changed. " + e.getMessage());
     }
-    LocalClient client = LocalClient.of(requests, row.account(), "reset", Role.ADMIN, "");
-    if (table.definition().deletionProtection()) {
-      client.send(
-          "UpdateTable",
-          LocalClient.request(row.name())
-              .member("DeletionProtectionEnabled", false)
-              .endObject()
-              .toBytes());
-    }
-    client.send("DeleteTable", LocalClient.request(row.name()).endObject().toBytes());
-    return row.name();
   }
 
-  /** Returns whether a failure means that a table is in use or unavailable. */
+  private List<String> replaceAll(Predicate<String> accounts, Seed seed) {
+    List<String> lines = new ArrayList<>(List.of(clear(accounts)));
+    development.listeners().forEach(ResetListener::afterClearing);
+    lines.addAll(seed.notes());
+    // A client may have created a table with a seeded name meanwhile.
+    seed.tables().forEach(table -> lines.add(loadDirectly(table, namesake -> true)));
+    development.listeners().forEach(listener -> lines.addAll(listener.afterSeeding()));
+    return lines;
+  }
+
+  /** Deletes tables with their jobs and streams, and returns a sentence about that. */
+  private String clear(Predicate<String> accounts) {
+    List<TableRegistration> visible =
+        host.registrations().stream().filter(table -> accounts.test(table.account())).toList();
+    List<TableRegistration> old = visible.stream().filter(DevelopmentInstance::holds).toList();
+    Set<TableId> ids = old.stream().map(TableRegistration::table).collect(Collectors.toSet());
+    service
+        .jobs()
+        .active(job -> job.kind() != BackupJob.Kind.DELETE && ids.contains(job.table().id()))
+        .forEach(job -> service.jobs().cancel(job.id()));
+    Deadline deadline = Deadline.after(TIMEOUT);
+    WHILE_BUSY.run(deadline, () -> development.discard(old, deadline));
+    development.discardDeletedStreams(accounts);
+    return old.size() == visible.size()
+        ? "Deleted all tables."
+        : "Deleted the tables of instance '"
+            + DevelopmentInstance.NAME
+            + "'. Those of other instances stay.";
+  }
+
+  /** Returns whether a failure means that a table is unavailable, or a client is changing it. */
   private static boolean isBusy(RuntimeException failure) {
     return failure instanceof TransientException
+        || failure instanceof StaleRevisionException
+        || failure instanceof TableNotFoundException
         || (failure instanceof ServiceException error
             && (error.type().status() >= 500 || error.type() == ErrorType.RESOURCE_IN_USE));
   }

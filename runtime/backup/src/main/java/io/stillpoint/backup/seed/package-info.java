@@ -1,2 +1,2 @@
-/** Loads seed data through ordinary imports, and resets a development server (DEV-1). */
+/** Reads and loads seed data, and resets a development server (DEV-1). */
 package io.stillpoint.backup.seed;

@@ -47,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -212,21 +213,18 @@ public final class DeletedStreams {
     }
   }
 
-  /** Forgets all streams. Their holders expire as usual. */
-  public void discardAll() {
-    metadata
-        .list(COLLECTION, "", VersionedRow::key)
-        .forEach(key -> metadata.delete(COLLECTION, key));
+  /** Forgets the streams of some tables. Their holders expire as usual. */
+  public void discard(Predicate<TableInfo> tables) {
+    metadata.list(COLLECTION, "", Function.identity()).stream()
+        .filter(row -> tables.test(decode(row)))
+        .forEach(row -> metadata.delete(COLLECTION, row.key()));
   }
 
   /** Deletes the expired rows and holders. Logs failures, which the next call repairs. */
   public void reclaim() {
     attempt(
         "the metadata store",
-        () ->
-            metadata.list(COLLECTION, "", Function.identity()).stream()
-                .filter(row -> readableStreams(decode(row).definition()).isEmpty())
-                .forEach(row -> metadata.delete(COLLECTION, row.key())));
+        () -> discard(table -> readableStreams(table.definition()).isEmpty()));
     backends.instances().stream()
         .filter(InstanceState::isServing)
         .map(InstanceState::name)

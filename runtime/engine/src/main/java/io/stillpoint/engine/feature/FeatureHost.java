@@ -29,7 +29,10 @@ import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.table.lifecycle.TableFinder;
 import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.model.StreamRef;
 import io.stillpoint.protocol.model.TableRef;
 import java.time.Duration;
@@ -170,6 +173,18 @@ public final class FeatureHost {
     control.transitions().watch(altered.instance(), altered.stored());
   }
 
+  /**
+   * Stores the definition of a loaded table as ACTIVE, with its indexes. Fails like {@link #alter}.
+   */
+  public void activate(LocatedTable loaded, TableDefinition table) {
+    List<IndexDefinition> indexes =
+        table.indexes().stream().map(index -> index.with(IndexStatus.ACTIVE, false)).toList();
+    TableDefinition active =
+        table.withIndexes(indexes, table.nextSpace()).withStatus(TableStatus.ACTIVE, null);
+    invalidateSizes(table.id());
+    announce(alter(loaded, active, TableData.defaultDeadline()));
+  }
+
   /** Starts deleting a table, without the checks of DeleteTable. Fails like {@link #alter}. */
   public void delete(LocatedTable table) {
     control.lifecycle().delete(toInfo(table), clock().instant());
@@ -272,11 +287,6 @@ public final class FeatureHost {
             settings,
             new Listings(backends.clock(), this::region))
         .read(account, stream, TableData.defaultDeadline(), call);
-  }
-
-  /** Makes the streams of all deleted tables unreadable ahead of their time. */
-  public void discardDeletedStreams() {
-    control.lifecycle().deletedStreams().discardAll();
   }
 
   /** Returns the timelines, to which the positions in change logs refer. */

@@ -6,8 +6,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every operation of DynamoDB and DynamoDB Streams, implemented or not. The engine refuses to
- * register an operation that is not listed here.
+ * Every operation of DynamoDB and DynamoDB Streams, implemented or not, and the reset. The engine
+ * refuses to register an operation that is not listed here.
  */
 public enum ApiOperation {
   GET_ITEM("GetItem", Kind.READ),
@@ -78,7 +78,10 @@ public enum ApiOperation {
   UPDATE_TABLE_REPLICA_AUTO_SCALING("UpdateTableReplicaAutoScaling", Kind.MANAGEMENT),
   CREATE_GLOBAL_TABLE("CreateGlobalTable", Kind.MANAGEMENT),
   UPDATE_GLOBAL_TABLE("UpdateGlobalTable", Kind.MANAGEMENT),
-  UPDATE_GLOBAL_TABLE_SETTINGS("UpdateGlobalTableSettings", Kind.MANAGEMENT);
+  UPDATE_GLOBAL_TABLE_SETTINGS("UpdateGlobalTableSettings", Kind.MANAGEMENT),
+
+  /** Stillpoint's own: returns a development server to its seed. */
+  RESET("Reset", Kind.MANAGEMENT);
 
   /** What an operation can change. Audits and throttles depend on this; authorization does not. */
   public enum Kind {
@@ -122,6 +125,7 @@ public enum ApiOperation {
   public String targetPrefix() {
     return switch (this) {
       case LIST_STREAMS, DESCRIBE_STREAM, GET_SHARD_ITERATOR, GET_RECORDS -> STREAMS_TARGET_PREFIX;
+      case RESET -> "Stillpoint.";
       default -> TARGET_PREFIX;
     };
   }

@@ -117,7 +117,7 @@ class PolicyEvaluationTest {
   @Test
   void knowsEveryOperationAndNoOther() {
     for (ApiOperation operation : ApiOperation.values()) {
-      check(true, principal(ALL), operation.apiName(), "Orders");
+      check(operation != ApiOperation.RESET, principal(ALL), operation.apiName(), "Orders");
     }
     check(false, principal(ALL), "Unheard", "Orders");
   }

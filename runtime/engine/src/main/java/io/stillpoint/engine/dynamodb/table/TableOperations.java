@@ -31,6 +31,7 @@ import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableHistory;
 import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
@@ -141,7 +142,7 @@ public final class TableOperations {
 
     control.lifecycle().create(definition, instance, deadline);
     TableInfo created = new TableInfo(definition, TableStatus.CREATING, 0, instance);
-    return description("TableDescription", awaitIfInstant(created, deadline), NO_ITEMS);
+    return description("TableDescription", awaitIfInstant(created), NO_ITEMS);
   }
 
   /** Adds the settings of a request that {@link #define} leaves out. */
@@ -149,6 +150,17 @@ public final class TableOperations {
     return TagOperations.withTags(
         StreamRules.create(table, request.stream(), settings.current().streamShards()),
         request.tags());
+  }
+
+  /** Applies a change to a table that is not created yet, and so needs no backfill for TTL. */
+  public TableDefinition applyToNew(TableDefinition table, TableChange change) {
+    TableDefinition next =
+        control.lifecycle().plan(new TableInfo(table, TableStatus.ACTIVE, 0, ""), change);
+    return next.setting(TimeToLive.SETTING)
+        .map(
+            ttl ->
+                next.with(TimeToLive.SETTING, new TimeToLive(ttl.attribute(), ttl.space(), false)))
+        .orElse(next);
   }
 
   /**
@@ -291,7 +303,7 @@ public final class TableOperations {
   /** Updates a table and describes it, usually as UPDATING. A new index is backfilled later. */
   public Bytes updateTable(String account, UpdateTable request, Deadline deadline) {
     TableInfo updated = alter(account, request, deadline);
-    return description("TableDescription", awaitIfInstant(updated, deadline), sizes(updated));
+    return description("TableDescription", awaitIfInstant(updated), sizes(updated));
   }
 
   private TableDefinition update(TableInfo table, UpdateTable request) {
@@ -302,10 +314,8 @@ public final class TableOperations {
     return HistoryRules.recordChanges(table.definition(), next, clock.millis());
   }
 
-  private TableInfo awaitIfInstant(TableInfo table, Deadline deadline) {
-    return settings.current().instantTables()
-        ? new TransitionWaiter(finder).await(table, deadline)
-        : table;
+  TableInfo awaitIfInstant(TableInfo table) {
+    return settings.current().instantTables() ? new TransitionWaiter(finder).await(table) : table;
   }
 
   /**
@@ -361,7 +371,7 @@ public final class TableOperations {
         // A database restore can bring back a sealed table without its intent.
         if (table.definition().status() != TableStatus.DELETING
             || new TableIntents(metadata).isActive(table.definition().id(), deadline)) {
-          return description("TableDescription", table, sizes(table));
+          return description("TableDescription", awaitIfInstant(table), sizes(table));
         }
       }
       case ACTIVE -> {
@@ -384,14 +394,15 @@ public final class TableOperations {
     }
     TableSizes.Sizes sizes = sizes(table);
     listeners().beforeDeletion(table.definition());
-    control.lifecycle().delete(table, transitionDueAt(table.instance()));
+    if (settings.current().instantTables()) {
+      control.lifecycle().deleteNow(List.of(table), Deadline.after(TransitionWaiter.LIMIT));
+    } else {
+      control.lifecycle().delete(table, transitionDueAt(table.instance()));
+    }
     control.sizes().invalidate(table.definition().id());
     return description(
         "TableDescription",
-        awaitIfInstant(
-            new TableInfo(
-                table.definition(), TableStatus.DELETING, table.revision(), table.instance()),
-            deadline),
+        new TableInfo(table.definition(), TableStatus.DELETING, table.revision(), table.instance()),
         sizes);
   }
 

@@ -39,7 +39,7 @@ public record TimeToLiveOperations(TableOperations tables) {
 
   /** Enables or disables TTL. After disabling, no further item expires. */
   public Bytes update(String account, UpdateTimeToLive request, Deadline deadline) {
-    TableInfo updated = tables.alter(account, request, deadline);
+    TableInfo updated = tables.awaitIfInstant(tables.alter(account, request, deadline));
     if (request.enabled() && !updated.isPending()) {
       awaitBackfill(account, request.table(), deadline);
     }

@@ -7,9 +7,11 @@ import io.stillpoint.engine.table.lifecycle.TableFinder;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.TableRef;
-import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.support.concurrent.Backoff;
+import io.stillpoint.support.concurrent.Retry;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -17,37 +19,50 @@ import java.util.Optional;
  * Delays the response to a table operation until its effect is complete, for {@code instantTables}.
  */
 record TransitionWaiter(TableFinder finder) {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+  /**
+   * Far more than a request's own time, which a busy machine can use up, but less than the 30
+   * seconds for which the Java SDK waits for a response.
+   */
+  static final Duration LIMIT = Duration.ofSeconds(20);
 
-  /** The part of the deadline that is left for the response. */
-  private static final long RESERVE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(4);
+
+  /** Backs off, so that many waiting requests do not starve the work that they wait for. */
+  private static final Retry POLL =
+      Retry.when(
+              (failure, attempts) ->
+                  failure instanceof StorageException || failure instanceof ServiceException)
+          .withBackoff(new Backoff(Duration.ofMillis(2), Duration.ofMillis(100)));
 
   /**
-   * Waits until the table and its indexes are ACTIVE, the table is gone, or time runs out. Returns
-   * the last state seen.
+   * Waits until the table is ACTIVE and has no backfill, the table is gone, or time runs out.
+   * Returns its latest state or, if there is none, the given one.
    */
-  TableInfo await(TableInfo table, Deadline deadline) {
-    TableDefinition definition = table.definition();
-    TableInfo current = table;
+  TableInfo await(TableInfo table) {
+    if (isActive(table)) {
+      return table;
+    }
     try {
-      while (!isActive(current)
-          && deadline.remainingNanos() > RESERVE_NANOS
-          && Wait.pause(POLL_INTERVAL)) {
-        Optional<TableInfo> found =
-            finder.findWithPending(definition.account(), TableRef.of(table.name()), deadline);
-        if (found.isEmpty() || !found.get().definition().id().equals(definition.id())) {
-          break;
-        }
-        current = found.get();
-      }
+      return POLL.callUntil(
+              Deadline.after(LIMIT),
+              () -> read(table.definition()),
+              found -> found.map(TransitionWaiter::isActive).orElse(true))
+          .orElse(table);
     } catch (StorageException | ServiceException e) {
       // The operation has been applied, so a failed poll must not fail the request.
+      return table;
     }
-    return current;
+  }
+
+  private Optional<TableInfo> read(TableDefinition table) {
+    return finder
+        .findWithPending(table.account(), TableRef.of(table.name()), Deadline.after(READ_TIMEOUT))
+        .filter(found -> found.definition().id().equals(table.id()));
   }
 
   private static boolean isActive(TableInfo table) {
     return table.status() == TableStatus.ACTIVE
+        && table.definition().setting(TimeToLive.SETTING).filter(TimeToLive::backfilling).isEmpty()
         && table.definition().indexes().stream()
             .allMatch(index -> index.status() == IndexStatus.ACTIVE);
   }

@@ -118,7 +118,7 @@ final class TableAlteration {
         ErrorType.SERVICE_UNAVAILABLE, reason + " Table '" + table + "' was not changed.");
   }
 
-  private TableDefinition plan(TableInfo table, String operation, Json.Obj request) {
+  TableDefinition plan(TableInfo table, String operation, Json.Obj request) {
     if (table.definition().swap() != null) {
       throw TableErrors.inSwap(table.name());
     } else if (table.definition().isMigrating()) {

@@ -83,7 +83,7 @@ final class TableDeletion {
    * Starts a deletion as specified by {@link TableLifecycle#delete}. The name stays registered
    * until {@link #resume} removes it.
    */
-  void delete(TableInfo table, Instant due) {
+  TableIntent delete(TableInfo table, Instant due) {
     // A new deadline: validation may have spent the request's time on a slow instance.
     Deadline deadline = defaultDeadline();
     TableDefinition definition = table.definition();
@@ -102,7 +102,7 @@ final class TableDeletion {
     } finally {
       intents.release(intent);
     }
-    intents.deferToPoller();
+    return intent;
   }
 
   private void deleteOnBackend(TableIntent intent, long revision, Deadline deadline) {

@@ -23,6 +23,8 @@ import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.TableChange;
 import io.stillpoint.server.hook.StepListener;
+import io.stillpoint.support.concurrent.Backoff;
+import io.stillpoint.support.concurrent.Retry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -61,6 +63,8 @@ public final class TableLifecycle {
   private static final Logger LOG = LoggerFactory.getLogger(TableLifecycle.class);
   private static final Duration INTENT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+  private static final Retry UNTIL_FINISHED =
+      Retry.onResult().withBackoff(new Backoff(Duration.ofMillis(2), Duration.ofMillis(100)));
 
   private final NameRegistry registry;
   private final PlacementRules placementRules;
@@ -150,6 +154,11 @@ public final class TableLifecycle {
     alteration.define(operation, rule);
   }
 
+  /** Returns the definition that {@link #update} would store. Does not block. */
+  public TableDefinition plan(TableInfo table, TableChange change) {
+    return alteration.plan(table, change.operation(), change.body());
+  }
+
   /**
    * Changes a table's definition atomically.
    *
@@ -221,6 +230,33 @@ public final class TableLifecycle {
    */
   public void delete(TableInfo table, Instant due) {
     deletion.delete(table, due);
+    intents.deferToPoller();
+  }
+
+  /**
+   * Like {@link #delete}, but also frees the names on this thread, instead of queuing for the
+   * poller. The poller finishes whatever is left at the deadline.
+   */
+  public void deleteNow(List<TableInfo> tables, Deadline deadline) {
+    try {
+      // Start all first, so that a backend can drop large tables together.
+      List<TableIntent> started =
+          tables.stream().map(table -> deletion.delete(table, clock.instant())).toList();
+      started.forEach(
+          intent -> UNTIL_FINISHED.callUntil(deadline, () -> tryFinish(intent), done -> done));
+    } finally {
+      intents.deferToPoller();
+    }
+  }
+
+  private boolean tryFinish(TableIntent intent) {
+    try {
+      return claimAndResume(intent, Attempt.of(INTENT_TIMEOUT)) == null
+          && !intents.isActive(intent, defaultDeadline());
+    } catch (StorageException | ServiceException e) {
+      // The deletion is accepted, so its request must not fail.
+      return false;
+    }
   }
 
   /** Returns why this server's last attempt at an intent failed. */

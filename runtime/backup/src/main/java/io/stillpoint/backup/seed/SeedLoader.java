@@ -1,0 +1,124 @@
+package io.stillpoint.backup.seed;
+
+import io.stillpoint.backup.BackupJob;
+import io.stillpoint.backup.BackupJob.Parameter;
+import io.stillpoint.backup.BackupService;
+import io.stillpoint.backup.files.ItemRange;
+import io.stillpoint.backup.files.ItemSource;
+import io.stillpoint.backup.files.LocalFiles;
+import io.stillpoint.backup.files.SourceCursor;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.JobState;
+import io.stillpoint.engine.admin.JobSummary;
+import io.stillpoint.engine.admin.Jobs;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.TableErrors;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.feature.DevelopmentInstance;
+import io.stillpoint.engine.feature.FeatureHost;
+import io.stillpoint.engine.job.transfer.Range;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.job.transfer.TableSink;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.protocol.model.CreateTable;
+import io.stillpoint.protocol.model.TableChange;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Creates the tables of a seed. A table stays CREATING until it has all its items, and becomes
+ * ACTIVE together with all its settings. Methods block.
+ */
+record SeedLoader(FeatureHost host, TableOperations tables, BackupService service, Jobs jobs) {
+  static final String ACCOUNT = Caller.DEFAULT_ACCOUNT;
+
+  /** Reads and validates a whole seed, and changes nothing. */
+  Seed read(List<Path> paths) {
+    if (paths.isEmpty()) {
+      return new Seed(List.of(), List.of());
+    }
+    Seed seed = Seed.read(paths, this::define);
+    if (seed.tables().stream()
+        .anyMatch(table -> ChangeLogSettings.of(define(table)).hasRecovery())) {
+      service.requireSharedStore();
+    }
+    return seed;
+  }
+
+  private TableDefinition define(CreateTable request) {
+    return tables.withStreamAndTags(tables.define(ACCOUNT, request, null), request);
+  }
+
+  private TableDefinition define(SeedTable seed) {
+    TableDefinition table = define(seed.request());
+    for (TableChange change : seed.changes()) {
+      table = tables.applyToNew(table, change);
+    }
+    return table;
+  }
+
+  /** Seeded items have no change records, and a table that fails to load leaves no stream. */
+  private static TableDefinition whileLoading(TableDefinition table) {
+    return table
+        .withSettings(
+            table.billingMode(),
+            table.throughput(),
+            table.tableClass(),
+            /* deletionProtection= */ false)
+        .with(ChangeLogSettings.SETTING, null);
+  }
+
+  /** Loads a table through an import, which any server can finish after a crash. */
+  void loadAsJob(SeedTable seed, String instance) {
+    TableDefinition table = define(seed);
+    if (seed.items().isEmpty()) {
+      host.create(table.withStatus(TableStatus.CREATING, table.created()), instance);
+      return;
+    }
+    BackupJob request =
+        service
+            .newJob(BackupJob.Kind.IMPORT, whileLoading(table))
+            .with(Parameter.SETTINGS, TableDocument.encode(table).utf8())
+            .with(Parameter.PATH, LocalFiles.encode(seed.items()))
+            .with(Parameter.FORMAT, LocalFiles.BY_NAME.encode());
+    JobSummary job = jobs.await(service.startLoading(request, instance).id(), running -> true);
+    if (job.stage() != JobState.Stage.COMPLETED) {
+      throw new AdminException(job.problem().orElse("The import did not complete."));
+    }
+  }
+
+  /**
+   * Loads a table of the development instance on this thread, which spares a reset the claims and
+   * checkpoints of a job. A failure can leave the table CREATING, for the next attempt to discard.
+   */
+  void loadDirectly(SeedTable seed) {
+    TableDefinition table = define(seed);
+    host.create(whileLoading(table), DevelopmentInstance.NAME);
+    LocatedTable empty =
+        host.registration(ACCOUNT, table.name(), TableData.defaultDeadline())
+            .filter(row -> row.table().equals(table.id()))
+            .flatMap(host::locate)
+            .orElseThrow(() -> TableErrors.inUse(table.name(), "created"));
+    fill(host.data(empty), LocalFiles.open(seed.items(), LocalFiles.BY_NAME, table));
+    host.activate(empty, table);
+  }
+
+  private static void fill(TableData target, ItemSource source) {
+    TableSink sink = new TableSink(target, source.repeatsKeys());
+    try (SourceCursor cursor = new SourceCursor(source, SourceCursor.Checkpoint.START)) {
+      ItemRange items = new ItemRange(cursor, target.copy().definition().key(), Range.Overlap.NONE);
+      for (var batch = items.read(sink.sizer().size());
+          batch != null;
+          batch = items.read(sink.sizer().size())) {
+        sink.write(batch.space(), batch.entries());
+      }
+    } finally {
+      source.close();
+    }
+    target.flush();
+  }
+}
