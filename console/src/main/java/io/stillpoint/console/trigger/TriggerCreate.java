@@ -14,6 +14,8 @@ import io.stillpoint.triggers.admin.Triggers;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -67,6 +69,27 @@ public final class TriggerCreate extends ShellCommand {
   int batchSize = 100;
 
   @Option(
+      names = "--batching-window",
+      paramLabel = "SECONDS",
+      description =
+          "How long a record may wait for an event to fill, up to 300 (default: ${DEFAULT-VALUE}).")
+  long windowSeconds;
+
+  @Option(
+      names = {"--filter", "--filter-criteria"},
+      paramLabel = "JSON",
+      description =
+          "Send only the records that match a pattern, or Lambda's FilterCriteria; may be repeated.")
+  List<String> filters = new ArrayList<>();
+
+  @Option(
+      names = "--concurrency",
+      paramLabel = "CALLS",
+      description =
+          "The most calls that a server makes to this URL at once, for all triggers (default: 1 with --dev, otherwise no limit).")
+  @Nullable Integer concurrency;
+
+  @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
       description = "How long the function may take (default: ${DEFAULT-VALUE}).")
@@ -116,7 +139,10 @@ public final class TriggerCreate extends ShellCommand {
             batchSize,
             Duration.ofSeconds(timeoutSeconds),
             deadLetterTable,
-            Objects.requireNonNullElse(retries, DEFAULT_RETRIES));
+            Objects.requireNonNullElse(retries, DEFAULT_RETRIES),
+            filters,
+            Duration.ofSeconds(windowSeconds),
+            Optional.ofNullable(concurrency));
     return output.render(
         new Created(require(triggerService).create(definition, start())),
         created -> "Created " + created.id() + ". Follow it with trigger:list.");

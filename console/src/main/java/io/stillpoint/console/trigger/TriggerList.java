@@ -9,6 +9,7 @@ import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.triggers.admin.Triggers;
 import java.util.List;
 import java.util.Optional;
@@ -29,13 +30,26 @@ public final class TriggerList extends ReadOnlyCommand {
 
   @Override
   protected String execute() {
-    return output.render(require(triggerService).list(), TriggerList::format);
+    boolean readsItems = invoker().may(Permission.READ_ITEMS);
+    return output.render(
+        require(triggerService).list().stream()
+            .map(trigger -> readsItems ? trigger : trigger.withoutItemData())
+            .toList(),
+        TriggerList::format);
   }
 
   private static String format(List<Triggers.Summary> triggers) {
     TextTable table =
         new TextTable(
-            "TRIGGER", "ACCOUNT", "TABLE", "STATE", "#DELIVERED", "#DEAD LETTERS", "#LAG", "URL");
+            "TRIGGER",
+            "ACCOUNT",
+            "TABLE",
+            "STATE",
+            "#DELIVERED",
+            "#FILTERED",
+            "#DEAD LETTERS",
+            "#LAG",
+            "URL");
     TextTable problems = TextTable.fields();
     for (Triggers.Summary each : triggers) {
       table.row(
@@ -44,10 +58,15 @@ public final class TriggerList extends ReadOnlyCommand {
           each.definition().table(),
           Formats.words(each.state().name()),
           Formats.count(each.delivered()),
+          Formats.count(each.filtered()),
           Formats.count(each.deadLetters()),
           Formats.duration(each.lag()),
           each.definition().url());
       problems.field(each.id(), each.problem());
+      problems.field(
+          each.id(),
+          each.lastError()
+              .map(error -> "Last error, at " + Formats.time(error.time()) + ": " + error.text()));
     }
     return triggers.isEmpty()
         ? "No triggers. Run trigger:create to add one."

@@ -13,7 +13,9 @@ enum SimulatorMutant {
   /** A trigger passes over the record that batchItemFailures names. */
   SKIPPED_FAILURE(
       new Mutant.Edit(
-          "triggers/ShardDelivery.java", "get(failed.processed() - 1)", "get(failed.processed())")),
+          "triggers/ShardDelivery.java",
+          "subList(0, failed.processed())",
+          "subList(0, failed.processed() + 1)")),
 
   /** "Latest" ends at the present, so it lacks the writes that a wrong clock has dated later. */
   LATEST_BY_CLOCK(

@@ -21,7 +21,7 @@ record DeadLetters(RequestHandler handler) {
   private static final int PART_LENGTH = 100_000;
 
   /** Stores an event of one record. Idempotent. */
-  void put(Trigger trigger, Event event, String reason) {
+  void put(Trigger trigger, Event event, String reason, FunctionError error) {
     Definition definition = trigger.definition();
     LocalClient client =
         LocalClient.of(handler, definition.account(), Trigger.KIND, Role.READ_WRITE, "");
@@ -34,6 +34,10 @@ record DeadLetters(RequestHandler handler) {
               AttributeValue.s(part == 0 ? id : id + "/" + (part + 1)),
               "error",
               AttributeValue.s(reason),
+              "errorType",
+              AttributeValue.s(error.type()),
+              "errorMessage",
+              AttributeValue.s(error.message()),
               "event",
               AttributeValue.s(parts.get(part)),
               "parts",

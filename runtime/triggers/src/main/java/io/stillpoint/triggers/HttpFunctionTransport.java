@@ -58,10 +58,11 @@ public final class HttpFunctionTransport implements FunctionTransport {
     try {
       HttpResponse<Void> response =
           pending.get(target.timeout().plus(BODY_GRACE).toMillis(), TimeUnit.MILLISECONDS);
-      // A truncated body could hide a failure.
-      boolean failed =
-          body.size() > MAX_RESPONSE_BYTES
-              || response.headers().firstValue("X-Amz-Function-Error").isPresent();
+      if (body.size() > MAX_RESPONSE_BYTES) {
+        // A truncated body could hide a failure.
+        return new Reply(response.statusCode(), true, Bytes.utf8("The response has over 1 MB."));
+      }
+      boolean failed = response.headers().firstValue("X-Amz-Function-Error").isPresent();
       return new Reply(response.statusCode(), failed, Bytes.wrap(body.toByteArray()));
     } catch (ExecutionException e) {
       Throwable cause = Failures.cause(e);

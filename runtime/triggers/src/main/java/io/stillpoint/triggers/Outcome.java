@@ -5,11 +5,15 @@ import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.triggers.admin.Triggers.Definition;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
-/** What has become of an event. A reason never quotes the response, which may hold item data. */
+/**
+ * What has become of an event. Every operator can read a reason, so it quotes no more of the
+ * response than an error's type.
+ */
 sealed interface Outcome {
   /** The function has processed every record. */
   record Processed() implements Outcome {}
@@ -19,7 +23,11 @@ sealed interface Outcome {
    *
    * @param processed the number of records before the first that it may not have processed
    */
-  record Failed(int processed, String reason) implements Outcome {}
+  record Failed(int processed, String reason, FunctionError error) implements Outcome {
+    Failed(int processed, String reason) {
+      this(processed, reason, FunctionError.NONE);
+    }
+  }
 
   /** The event has not reached a function, so no record is to blame. */
   record Unreachable(String reason) implements Outcome {}
@@ -30,7 +38,8 @@ sealed interface Outcome {
   /** Posts an event. Blocks. */
   static Outcome of(FunctionTransport transport, Definition target, Event event) {
     try {
-      return of(transport.post(target, event.json()), event.sequenceNumbers());
+      Optional<String> token = HttpFunctionTransport.token(target);
+      return of(transport.post(target, event.json()), event.sequenceNumbers(), token);
     } catch (TimeoutException e) {
       return new Failed(0, "it took over " + target.timeout().toSeconds() + " s");
     } catch (IOException | RuntimeException e) {
@@ -42,19 +51,18 @@ sealed interface Outcome {
   }
 
   /** Interprets a response of Lambda's Invoke API, of an emulator, or of a plain web service. */
-  static Outcome of(FunctionTransport.Reply reply, List<String> sequenceNumbers) {
+  static Outcome of(
+      FunctionTransport.Reply reply, List<String> sequenceNumbers, Optional<String> token) {
     String status = "it responded with status " + reply.status();
-    if (reply.functionError()) {
-      return new Failed(0, "it reported an error");
-    } else if (Set.of(400, 413, 422, 500).contains(reply.status())) {
-      return new Failed(0, status);
-    } else if (reply.status() / 100 != 2) {
-      return new Unreachable(status);
-    }
+    boolean ok = reply.status() / 100 == 2;
     String body = reply.body().utf8().strip();
-    // Amazon's Runtime Interface Emulator reports timeouts and errors only in the body.
-    if (body.startsWith("Task timed out")) {
-      return new Failed(0, "it timed out");
+    Optional<FunctionError> reported = FunctionError.find(body);
+    if (reply.functionError() || blamesFunction(reply.status(), reported)) {
+      FunctionError error = reported.orElse(new FunctionError("", body)).sanitized(token);
+      String untyped = ok ? "it reported an error" : status;
+      return new Failed(0, error.type().isEmpty() ? untyped : "it reported " + error.type(), error);
+    } else if (!ok) {
+      return new Unreachable(status);
     }
     try {
       return body.startsWith("{")
@@ -65,14 +73,21 @@ sealed interface Outcome {
     }
   }
 
+  private static boolean blamesFunction(int status, Optional<FunctionError> reported) {
+    return switch (status) {
+      case 400, 413, 422, 500 -> true;
+      // A proxy sends these in an outage, and an emulator when the function's process has ended.
+      case 502, 504 -> reported.filter(error -> !error.type().isEmpty()).isPresent();
+      default -> status / 100 == 2 && reported.isPresent();
+    };
+  }
+
   /**
    * Follows the Lambda Developer Guide, "Configuring partial batch response with DynamoDB and
    * Lambda".
    */
   private static Outcome ofResult(JsonFields result, List<String> sequenceNumbers) {
-    if (result.object().get("errorType") != null || result.object().get("errorMessage") != null) {
-      return new Failed(0, "it reported an error");
-    } else if (result.object().get("batchItemFailures") == null) {
+    if (result.object().get("batchItemFailures") == null) {
       return new Processed();
     }
     Set<String> failed =

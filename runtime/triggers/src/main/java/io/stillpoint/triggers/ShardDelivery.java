@@ -1,26 +1,19 @@
 package io.stillpoint.triggers;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StorageException;
-import io.stillpoint.engine.changelog.Bookmark;
-import io.stillpoint.engine.changelog.stream.StreamReader;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.protocol.memory.MemoryBudget;
-import io.stillpoint.protocol.model.ShardIterator;
 import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Failures;
+import io.stillpoint.triggers.ShardReader.Rest;
+import io.stillpoint.triggers.admin.Triggers.LastError;
 import io.stillpoint.triggers.admin.Triggers.State;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,31 +34,18 @@ final class ShardDelivery implements AutoCloseable {
   /** An event of this size counts as full, however few records it has. */
   private static final int FULL_EVENT_BYTES = 512 << 10;
 
-  /** Reading ahead gains little for a function that takes longer, and would tie up memory. */
-  private static final Duration SLOW_CALL = Duration.ofSeconds(1);
-
   private sealed interface Phase {}
 
   /** The shard has no event. It reads again after a pause, if there may be records. */
   private record Waiting(Countdown pause) implements Phase {}
 
-  /**
-   * An event has been read, and waits for the job's next checkpoint.
-   *
-   * @param stale passes well before the lease that this checkpoint renews. After a longer pause,
-   *     another server may have sent later records
-   */
-  private record Ready(Event event, Countdown stale) implements Phase {}
-
-  private record Calling(
-      Event event, CompletableFuture<Outcome> outcome, Future<?> thread, Countdown slow)
-      implements Phase {}
+  private record Delivering(Invocation invocation) implements Phase {}
 
   private final TriggerContext context;
   private final Trigger trigger;
-  private final int number;
-  private final MemoryBudget.Reservation memory;
-  private final ReadAhead ahead;
+  private final Runnable wakeUp;
+  private final RecordBuffer buffer;
+  private final ShardReader reader;
   private ShardState state;
   private Phase phase;
   private boolean mayHaveRecords = true;
@@ -76,11 +56,6 @@ final class ShardDelivery implements AutoCloseable {
    */
   private boolean catchingUp;
 
-  /**
-   * Where this server left the shard under an earlier claim, until the next read has checked it.
-   */
-  private Optional<Bookmark> formerPlace = Optional.empty();
-
   /** The failures of any kind since the shard last advanced. */
   private int failures;
 
@@ -90,13 +65,19 @@ final class ShardDelivery implements AutoCloseable {
   /** The consecutive failures to read the stream. */
   private int failedReads;
 
-  ShardDelivery(TriggerContext context, Trigger trigger, int number, ShardState state) {
+  ShardDelivery(
+      TriggerContext context,
+      Trigger trigger,
+      Predicate<Bytes> filter,
+      int number,
+      ShardState state,
+      Runnable wakeUp) {
     this.context = context;
     this.trigger = trigger;
-    this.number = number;
     this.state = state;
-    memory = context.memory().newReservation();
-    ahead = new ReadAhead(context.memory());
+    this.wakeUp = wakeUp;
+    buffer = new RecordBuffer(trigger, filter, context.host().clock(), context.memory());
+    reader = new ShardReader(context, trigger, number, buffer);
     batchSize = trigger.definition().batchSize();
     phase = new Waiting(context.host().clock().after(Duration.ZERO));
   }
@@ -105,43 +86,40 @@ final class ShardDelivery implements AutoCloseable {
     return state;
   }
 
-  /**
-   * Has the next read check a state from this server's memory. If the checkpoint was rolled back
-   * with the table, and too briefly to start a timeline, nothing else shows it.
-   */
+  /** See {@link ShardReader#compare}. */
   void compareWith(ShardState former) {
-    boolean noticedSince = !former.trail().rollback().equals(state.trail().rollback());
-    formerPlace = noticedSince ? Optional.empty() : Optional.of(former.next());
+    reader.compare(former, state);
   }
 
   int failedReads() {
     return failedReads;
   }
 
-  boolean isReady() {
-    return phase instanceof Ready;
-  }
-
-  boolean isCalling() {
-    return phase instanceof Calling;
+  /** Returns the event that is on its way, if any. */
+  Optional<Invocation> invocation() {
+    return phase instanceof Delivering delivering
+        ? Optional.of(delivering.invocation())
+        : Optional.empty();
   }
 
   /**
    * Returns the time until {@link #readIfDue} has work, or empty if that takes a write or a reply.
    */
   Optional<Duration> dueIn() {
-    return phase instanceof Waiting waiting && mayHaveRecords
-        ? Optional.of(waiting.pause().remaining())
-        : Optional.empty();
+    if (phase instanceof Waiting waiting) {
+      return mayHaveRecords ? Optional.of(waiting.pause().remaining()) : buffer.windowLeft();
+    }
+    return Optional.empty();
   }
 
   boolean hasReadAhead() {
-    return !ahead.isEmpty();
+    return phase instanceof Delivering && !buffer.isEmpty();
   }
 
-  /** Has the shard read its next event again, and only that one. */
+  /** Has the shard read its next event again. */
   void dropReadAhead() {
-    ahead.clear();
+    buffer.clear();
+    mayHaveRecords = true;
     catchingUp = false;
   }
 
@@ -149,48 +127,26 @@ final class ShardDelivery implements AutoCloseable {
     mayHaveRecords = true;
   }
 
-  /** Sends the event that is ready, if any. Does not block. */
-  void send(Runnable onReply) {
-    if (phase instanceof Ready ready) {
-      CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-      Runnable call =
-          () -> {
-            try {
-              outcome.complete(
-                  ready.stale().hasPassed() || context.catalog().isDeleted(trigger.id())
-                      ? new Outcome.Withheld()
-                      : Outcome.of(context.transport(), trigger.definition(), ready.event()));
-            } finally {
-              outcome.complete(new Outcome.Unreachable("the call failed unexpectedly"));
-              onReply.run();
-            }
-          };
-      phase =
-          new Calling(
-              ready.event(),
-              outcome,
-              context.calls().submit(Executors.callable(call)),
-              context.host().clock().after(SLOW_CALL));
-    }
-  }
-
   /** Takes the function's reply if it has come. Blocks only to write a dead letter. */
   void takeReply() {
-    if (phase instanceof Calling calling) {
-      if (calling.outcome().isDone()) {
-        onOutcome(calling.event(), calling.outcome().join());
-      } else if (calling.slow().hasPassed()) {
+    if (phase instanceof Delivering delivering) {
+      Invocation invocation = delivering.invocation();
+      Optional<Outcome> outcome = invocation.outcome();
+      if (outcome.isPresent()) {
+        invocation.close();
+        onOutcome(invocation.event(), outcome.get());
+      } else if (invocation.isSlow()) {
         dropReadAhead();
       }
     }
   }
 
-  /** Reads the next events if that is due. Blocks. */
+  /** Reads the next records if that is due. Blocks. */
   void readIfDue() {
-    if (phase instanceof Waiting waiting && mayHaveRecords && waiting.pause().hasPassed()) {
+    if (dueIn().filter(Duration::isZero).isPresent()) {
       try {
         if (state.state() == State.GAP) {
-          skipGapIfAccepted();
+          reader.skipGap(state).ifPresentOrElse(this::advanceTo, () -> pause(GAP_POLL_INTERVAL));
         } else {
           read();
         }
@@ -202,86 +158,33 @@ final class ShardDelivery implements AutoCloseable {
   }
 
   private void read() {
-    StreamReader.Records page = withReader(this::readPage);
-    Bookmark from = state.next();
-    if (!page.records().isEmpty()) {
-      List<Event> events = Event.allOf(trigger, page, batchSize);
-      Event first = events.get(0);
-      prepare(first);
-      ahead.offer(events.subList(1, events.size()));
-      catchingUp = first.records().size() == batchSize || first.json().length() >= FULL_EVENT_BYTES;
-      return;
-    }
-    ShardIterator next = page.next();
-    state =
-        next == null ? state.ended() : state.movedTo(new Bookmark(next.position(), next.nonce()));
-    // A page can end among the records of other shards.
-    mayHaveRecords = !state.next().equals(from);
-    failures = 0;
-    pause(BATCHING_PAUSE);
-  }
-
-  private void prepare(Event event) {
-    memory.resize(event.json().length());
-    state = state.withWaitingSince(event.records().get(0).time());
-    phase = new Ready(event, context.host().clock().after(TriggerJobs.LEASE.dividedBy(2)));
-  }
-
-  private StreamReader.Records readPage(StreamReader reader) {
-    formerPlace
-        .filter(reader::isRolledBack)
-        .ifPresent(lost -> state = state.with(state.trail().afterLossOf(lost)));
-    formerPlace = Optional.empty();
     boolean isolatingFailure = batchSize < trigger.definition().batchSize();
-    int limit = catchingUp && !isolatingFailure ? ReadAhead.recordsPerRead(batchSize) : batchSize;
-    StreamReader.Records page;
-    try {
-      page = reader.read(number, state.next(), limit, memory);
-    } catch (ServiceException e) {
-      if (e.type() != ErrorType.TRIMMED_DATA_ACCESS || !reader.isRolledBack(state.next())) {
-        throw e;
-      }
-      rewind(reader);
-      memory.close();
-      page = reader.read(number, state.next(), limit, memory);
-    }
-    state = state.with(state.trail().afterReadOn(reader.instance(), context.host().timelines()));
-    return page;
-  }
-
-  /**
-   * Goes back to the last known place that a rollback has left, so that no new record is skipped.
-   */
-  private void rewind(StreamReader reader) {
-    List<Bookmark> newestFirst = new ArrayList<>(state.trail().places());
-    Collections.reverse(newestFirst);
-    newestFirst.add(trigger.start());
-    Bookmark shared =
-        newestFirst.stream()
-            .filter(place -> !reader.isTrimmed(place) && !reader.isRolledBack(place))
-            .findFirst()
-            .orElseGet(reader::trimHorizon);
-    LOG.warn(
-        "{} of table '{}' goes back in its stream, which was rolled back.",
-        trigger.id(),
-        trigger.definition().table());
-    advanceTo(state.with(state.trail().afterLossOf(state.next())).movedTo(shared));
-  }
-
-  private void skipGapIfAccepted() {
-    if (new Acknowledgments(context.host().metadata(), trigger.id()).hasGap(number, state.next())) {
-      state = state.movedTo(withReader(StreamReader::trimHorizon));
-      failuresOfRecord = 0;
+    ShardReader.Result read = reader.read(state, batchSize, catchingUp && !isolatingFailure);
+    if (buffer.isEmpty() || !read.state().next().equals(state.next())) {
+      advanceTo(read.state());
     } else {
-      pause(GAP_POLL_INTERVAL);
+      state = read.state();
+    }
+    Rest rest = read.rest();
+    boolean skipsWindow = rest == Rest.NOTHING || state.state() == State.RETRYING;
+    if (!buffer.isEmpty() && (skipsWindow || buffer.hasEvent(batchSize) || !buffer.tryKeep())) {
+      Event event = buffer.take(batchSize);
+      catchingUp = event.records().size() == batchSize || event.json().length() >= FULL_EVENT_BYTES;
+      deliver(event);
+    } else {
+      mayHaveRecords = rest == Rest.MORE || rest == Rest.UNKNOWN;
+      pause(rest == Rest.MORE ? Duration.ZERO : BATCHING_PAUSE);
     }
   }
 
-  private <T> T withReader(Function<StreamReader, T> call) {
-    return context.host().readStream(trigger.definition().account(), trigger.stream(), call);
+  private void deliver(Event event) {
+    mayHaveRecords = true;
+    state = state.withWaitingSince(event.records().get(0).time());
+    phase = new Delivering(new Invocation(context, trigger, event, wakeUp));
   }
 
   private void onReadFailure(RuntimeException failure) {
+    dropReadAhead();
     ErrorType type =
         failure instanceof ServiceException error ? error.type() : ErrorType.SERVICE_UNAVAILABLE;
     if (state.state() == State.GAP || state.state() == State.ENDED) {
@@ -304,14 +207,14 @@ final class ShardDelivery implements AutoCloseable {
 
   private void onOutcome(Event event, Outcome outcome) {
     if (outcome instanceof Outcome.Processed) {
-      int size = event.records().size();
-      advanceTo(state.afterDelivery(event.records().get(size - 1).end(), size));
-      if (ahead.isEmpty()) {
-        pause(catchingUp || size == batchSize ? Duration.ZERO : BATCHING_PAUSE);
-      } else {
-        prepare(ahead.take());
-      }
+      advanceTo(state.afterDelivery(event.records()));
+      boolean wasFull = event.records().size() == batchSize;
       batchSize = Math.min(trigger.definition().batchSize(), 2 * batchSize);
+      if (buffer.hasEvent(batchSize)) {
+        deliver(buffer.take(batchSize));
+      } else {
+        pause(catchingUp || wasFull ? Duration.ZERO : BATCHING_PAUSE);
+      }
       return;
     }
     dropReadAhead();
@@ -326,10 +229,10 @@ final class ShardDelivery implements AutoCloseable {
 
   private void onFunctionError(Event event, Outcome.Failed failed) {
     if (failed.processed() > 0) {
-      advanceTo(
-          state.afterDelivery(
-              event.records().get(failed.processed() - 1).end(), failed.processed()));
+      advanceTo(state.afterDelivery(event.records().subList(0, failed.processed())));
     }
+    noteError(
+        failed.error().equals(FunctionError.NONE) ? failed.reason() : failed.error().summary());
     Event.Part first = event.records().get(failed.processed());
     state = state.withWaitingSince(first.time());
     batchSize = Math.max(1, (event.records().size() - failed.processed()) / 2);
@@ -349,15 +252,23 @@ final class ShardDelivery implements AutoCloseable {
         || failuresOfRecord <= trigger.definition().retries()) {
       retry(reason);
     } else {
-      giveUp(event, reason);
+      giveUp(event, reason, failed.error());
     }
   }
 
-  private void giveUp(Event event, String reason) {
+  private void noteError(String text) {
+    LastError last = state.tally().lastError();
+    if (last == null || !last.text().equals(text) || state.state() != State.RETRYING) {
+      LOG.warn("The function of {} has failed: {}", trigger.id(), text);
+    }
+    state = state.afterError(new LastError(context.host().clock().instant(), text));
+  }
+
+  private void giveUp(Event event, String reason, FunctionError error) {
     try {
-      context.deadLetters().put(trigger, event, reason);
+      context.deadLetters().put(trigger, event, reason, error);
       LOG.warn("{} has written a dead letter. {}", trigger.id(), reason);
-      advanceTo(state.afterDeadLetter(event.records().get(0).end()));
+      advanceTo(state.afterDeadLetter(event.records().get(0)));
       pause(Duration.ZERO);
     } catch (ServiceException e) {
       retry(
@@ -387,18 +298,13 @@ final class ShardDelivery implements AutoCloseable {
     state = state.in(next, reason);
   }
 
-  /** Drops the event. A retry reads it again. */
   private void pause(Duration duration) {
-    memory.close();
     phase = new Waiting(context.host().clock().after(duration));
   }
 
   @Override
   public void close() {
-    if (phase instanceof Calling calling) {
-      calling.thread().cancel(true);
-    }
-    ahead.clear();
-    memory.close();
+    invocation().ifPresent(Invocation::close);
+    buffer.clear();
   }
 }

@@ -4,6 +4,7 @@ import static io.stillpoint.engine.codec.FieldType.INT;
 import static io.stillpoint.engine.codec.FieldType.LONG;
 import static io.stillpoint.engine.codec.FieldType.TABLE_ID;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.listOf;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
 
 import io.stillpoint.api.bytes.Bytes;
@@ -18,6 +19,7 @@ import io.stillpoint.triggers.admin.Triggers.Definition;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -50,7 +52,16 @@ record Trigger(
               Duration.ofMillis(
                   fields.required("timeoutMillis", LONG, each -> each.timeout().toMillis())),
               fields.required("deadLetterTable", TEXT, Definition::deadLetterTable),
-              fields.required("retries", INT, Definition::retries));
+              fields.required("retries", INT, Definition::retries),
+              Objects.requireNonNullElse(
+                  fields.optional("filters", listOf(TEXT), Definition::filters), List.of()),
+              Duration.ofMillis(
+                  Objects.requireNonNullElse(
+                      fields.optional(
+                          "batchingWindowMillis", LONG, each -> each.batchingWindow().toMillis()),
+                      0L)),
+              Optional.ofNullable(
+                  fields.optional("concurrency", INT, each -> each.concurrency().orElse(null))));
 
   static final RecordCodec<Trigger> CODEC =
       RecordCodec.json(

@@ -19,6 +19,7 @@ record TriggerContext(
     FunctionTransport transport,
     DeadLetters deadLetters,
     WriteSignals signals,
+    CallPermits permits,
     Scheduler calls,
     MemoryBudget memory,
     Map<String, List<ShardState>> lastSaved) {}

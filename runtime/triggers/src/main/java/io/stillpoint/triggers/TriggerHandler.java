@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -55,8 +56,9 @@ final class TriggerHandler implements JobHandler {
     this.trigger = trigger;
     readPause = context.host().clock().after(Duration.ZERO);
     saved = trigger.shardsAt(checkpoint);
+    Predicate<Bytes> filter = RecordFilter.of(trigger.definition().filters());
     for (ShardState state : saved) {
-      shards.add(new ShardDelivery(context, trigger, shards.size(), state));
+      shards.add(new ShardDelivery(context, trigger, filter, shards.size(), state, wakeUp));
     }
     List<ShardState> former = context.lastSaved().getOrDefault(trigger.id(), List.of());
     for (int i = 0; i < former.size(); i++) {
@@ -75,7 +77,7 @@ final class TriggerHandler implements JobHandler {
     if (hasSaved) {
       context.lastSaved().put(trigger.id(), saved);
     }
-    shards.forEach(shard -> shard.send(wakeUp));
+    invocations().forEach(Invocation::send);
     boolean ended = saved.stream().allMatch(shard -> shard.state() == Triggers.State.ENDED);
     boolean mustPoll = !ended && !context.signals().covers(trigger.table());
     boolean newTimeline = hasNewTimeline();
@@ -90,7 +92,11 @@ final class TriggerHandler implements JobHandler {
       readShards();
     }
     List<ShardState> states = shards.stream().map(ShardDelivery::state).toList();
-    if (!states.equals(saved) || shards.stream().anyMatch(ShardDelivery::isReady)) {
+    boolean prepared = false;
+    for (Invocation invocation : invocations()) {
+      prepared |= invocation.tryPrepare();
+    }
+    if (prepared || !states.equals(saved)) {
       saved = states;
       hasSaved = true;
       return new Step.More(ShardState.CHECKPOINT.encode(states));
@@ -102,6 +108,10 @@ final class TriggerHandler implements JobHandler {
             .map(due -> Collections.max(List.of(due, readDelay())));
     return new Step.Queued(
         waits.reduce(IDLE_WAIT, BinaryOperator.minBy(Comparator.naturalOrder())));
+  }
+
+  private List<Invocation> invocations() {
+    return shards.stream().flatMap(shard -> shard.invocation().stream()).toList();
   }
 
   /**
@@ -147,7 +157,7 @@ final class TriggerHandler implements JobHandler {
   private void declineIfUnreadable() {
     for (ShardDelivery shard : shards) {
       if (shard.failedReads() >= MAX_FAILED_READS
-          && shards.stream().noneMatch(ShardDelivery::isCalling)) {
+          && invocations().stream().noneMatch(Invocation::isSent)) {
         throw new JobDeclinedException(shard.state().problem().orElse("Cannot read the stream."));
       }
     }

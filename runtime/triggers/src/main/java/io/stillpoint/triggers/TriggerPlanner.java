@@ -30,11 +30,18 @@ record TriggerPlanner(FeatureHost host) {
   private static final int MAX_BATCH_SIZE = 10_000;
   private static final int MAX_RETRIES = 10_000;
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(15);
+  private static final Duration MAX_WINDOW = Duration.ofMinutes(5);
 
-  Trigger plan(Definition definition, Start start) {
+  Trigger plan(Definition given, Start start) {
+    Definition definition = given.withFilters(FilterCriteria.patternsOf(given.filters()));
     requireInRange("--batch-size", definition.batchSize(), 1, MAX_BATCH_SIZE);
     requireInRange("--retries", definition.retries(), 0, MAX_RETRIES);
     requireInRange("--timeout", definition.timeout().toSeconds(), 1, MAX_TIMEOUT.toSeconds());
+    requireInRange(
+        "--batching-window", definition.batchingWindow().toSeconds(), 0, MAX_WINDOW.toSeconds());
+    definition
+        .concurrency()
+        .ifPresent(calls -> requireInRange("--concurrency", calls, 1, TriggerService.CALL_THREADS));
     checkTarget(definition);
     TableDefinition table = find(definition.account(), definition.table());
     StreamDefinition stream =

@@ -10,11 +10,14 @@ import io.stillpoint.engine.job.JobRunner;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.memory.MemoryBudget;
+import io.stillpoint.server.config.Development;
 import io.stillpoint.triggers.admin.Triggers;
+import io.stillpoint.triggers.admin.Triggers.Definition;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -27,7 +30,7 @@ public final class TriggerService implements Triggers {
 
   private static final Duration JOB_CHECK_INTERVAL = Duration.ofSeconds(5);
   private static final int STEP_THREADS = 8;
-  private static final int CALL_THREADS = 128;
+  static final int CALL_THREADS = 128;
 
   private final FeatureHost host;
   private final TriggerCatalog catalog;
@@ -37,6 +40,7 @@ public final class TriggerService implements Triggers {
 
   @Activate
   public TriggerService(
+      BundleContext bundle,
       @Reference FeatureHost host,
       @Reference JobMonitor monitor,
       @Reference DeploymentStore store,
@@ -44,6 +48,9 @@ public final class TriggerService implements Triggers {
       @Reference RequestHandler requests) {
     this.host = host;
     catalog = new TriggerCatalog(host, store, monitor);
+    // Amazon's Runtime Interface Emulator crashes on a second concurrent call.
+    int defaultLimit = Development.isEnabled(bundle::getProperty) ? 1 : CallPermits.UNLIMITED;
+    UrlLimits limits = new UrlLimits(() -> store.known().content(), defaultLimit);
     context =
         new TriggerContext(
             host,
@@ -51,6 +58,7 @@ public final class TriggerService implements Triggers {
             transport,
             new DeadLetters(requests),
             new WriteSignals(host.watcher()),
+            new CallPermits(limits::of),
             Scheduler.elastic(host.clock(), "trigger-call", CALL_THREADS),
             MemoryBudget.forResponses(),
             new ConcurrentHashMap<>());

@@ -3,6 +3,7 @@ package io.stillpoint.triggers;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.format.table.StreamDefinition;
+import io.stillpoint.triggers.admin.Triggers.LastError;
 import io.stillpoint.triggers.admin.Triggers.State;
 import io.stillpoint.triggers.admin.Triggers.Summary;
 import java.time.Duration;
@@ -73,16 +74,21 @@ record TriggerStatus(
                       + oldest.plus(StreamDefinition.RETENTION).truncatedTo(ChronoUnit.SECONDS)
                       + "."));
     }
+    List<Tally> tallies = shards.stream().map(ShardState::tally).toList();
     return new Summary(
         trigger.id(),
         trigger.definition(),
         worst.state(),
-        shards.stream().mapToLong(ShardState::delivered).sum(),
-        shards.stream().mapToLong(ShardState::deadLetters).sum(),
+        tallies.stream().mapToLong(Tally::delivered).sum(),
+        tallies.stream().mapToLong(Tally::filtered).sum(),
+        tallies.stream().mapToLong(Tally::deadLetters).sum(),
         worst.state() == State.ENDED ? lag : Collections.max(List.of(lag, unattendedTime())),
         Problem.join(
             rollbacks.isEmpty() ? Optional.empty() : Optional.of(ROLLED_BACK + " Run recover."),
-            explain.apply(problem)));
+            explain.apply(problem)),
+        tallies.stream()
+            .flatMap(tally -> Stream.ofNullable(tally.lastError()))
+            .max(Comparator.comparing(LastError::time)));
   }
 
   /**

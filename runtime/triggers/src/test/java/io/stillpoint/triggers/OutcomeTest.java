@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.stillpoint.api.bytes.Bytes;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,7 +16,8 @@ class OutcomeTest {
   private static Outcome of(int status, String body) {
     return Outcome.of(
         new FunctionTransport.Reply(status, false, Bytes.utf8(body.replace('\'', '"'))),
-        List.of("1", "2", "3"));
+        List.of("1", "2", "3"),
+        Optional.of("s3cret"));
   }
 
   @ParameterizedTest

@@ -14,7 +14,17 @@ class TriggerGoldenTest {
     Bookmark place = new Bookmark(7, 9);
     var definition =
         new Triggers.Definition(
-            Golden.ACCOUNT, "Music", "http://f/", "env:S", 100, Duration.ofMinutes(1), "Failed", 5);
+            Golden.ACCOUNT,
+            "Music",
+            "http://f/",
+            "env:S",
+            100,
+            Duration.ofMinutes(1),
+            "Failed",
+            5,
+            List.of("{\"eventName\":[\"INSERT\"]}"),
+            Duration.ofSeconds(2),
+            Optional.of(4));
     Golden.assertSameBytes(
         "trigger.json",
         new Trigger(
@@ -35,8 +45,7 @@ class TriggerGoldenTest {
                 place,
                 new Trail(List.of(new Bookmark(1, 2)), Optional.of("t2"), Optional.of("t1")),
                 Golden.day(1),
-                3,
-                1,
+                new Tally(3, 2, 1, new Triggers.LastError(Golden.day(1), "E: m")),
                 Optional.of("No."))),
         ShardState.CHECKPOINT);
   }

@@ -39,7 +39,19 @@ class TriggerStatusTest {
 
   private static Duration lagAfter(Duration silence, ShardState shard) {
     Instant now = Instant.now();
-    var definition = new Triggers.Definition("0", "Music", "", "", 1, Duration.ZERO, "", 0);
+    var definition =
+        new Triggers.Definition(
+            "0",
+            "Music",
+            "",
+            "",
+            1,
+            Duration.ZERO,
+            "",
+            0,
+            List.of(),
+            Duration.ZERO,
+            Optional.empty());
     var trigger =
         new Trigger("t", definition, TableId.random(), "", "", 1, shard.next(), Optional.empty());
     var job =

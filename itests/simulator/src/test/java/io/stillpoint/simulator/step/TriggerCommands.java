@@ -33,7 +33,10 @@ record TriggerCommands(Simulation simulation, Site site) {
             simulation.random().nextInt(1, 8),
             Duration.ofSeconds(10),
             "",
-            0);
+            0,
+            List.of(),
+            Duration.ZERO,
+            Optional.empty());
     Reply<String> reply =
         simulation.command(
             "trigger:create " + table,

@@ -24,6 +24,12 @@ public interface Triggers {
    * @param deadLetterTable the account's table for records that keep failing; empty to retry
    *     forever
    * @param retries how often a record is sent again before it goes to that table
+   * @param filters Lambda's patterns, of which a record must match one; empty to send every record.
+   *     {@link #create} also takes the JSON of FilterCriteria, and keeps its patterns
+   * @param batchingWindow how long a record may wait for an event to fill; at most 5 minutes
+   * @param concurrency the most calls that each server makes to the URL at once, for all its
+   *     triggers together. The lowest limit among them applies. If none has one, there is no limit,
+   *     except that a development server makes one call at a time
    */
   record Definition(
       String account,
@@ -33,7 +39,37 @@ public interface Triggers {
       int batchSize,
       Duration timeout,
       String deadLetterTable,
-      int retries) {}
+      int retries,
+      List<String> filters,
+      Duration batchingWindow,
+      Optional<Integer> concurrency) {
+    public Definition {
+      filters = List.copyOf(filters);
+    }
+
+    public Definition withFilters(List<String> changed) {
+      return new Definition(
+          account,
+          table,
+          url,
+          secret,
+          batchSize,
+          timeout,
+          deadLetterTable,
+          retries,
+          changed,
+          batchingWindow,
+          concurrency);
+    }
+  }
+
+  /**
+   * A function's latest failure.
+   *
+   * @param text one short line, with the function's own type and message if it gave any. It can
+   *     quote items
+   */
+  record LastError(Instant time, String text) {}
 
   /** Where in its stream a trigger begins. */
   sealed interface Start {
@@ -70,18 +106,28 @@ public interface Triggers {
    * A trigger as of its last checkpoint.
    *
    * @param id also that of its job
+   * @param filtered the records that no filter has matched
    * @param lag the age of the oldest record that has been read but not delivered; zero without one.
    *     While no server runs the trigger, at least the time since one did
    * @param problem what an operator should know, or empty
+   * @param lastError stays after the function has recovered
    */
   record Summary(
       String id,
       Definition definition,
       State state,
       long delivered,
+      long filtered,
       long deadLetters,
       Duration lag,
-      Optional<String> problem) {}
+      Optional<String> problem,
+      Optional<LastError> lastError) {
+    /** Returns what an operator who may not read items may see. */
+    public Summary withoutItemData() {
+      return new Summary(
+          id, definition, state, delivered, filtered, deadLetters, lag, problem, Optional.empty());
+    }
+  }
 
   /** Creates a trigger on a table's enabled stream, and returns its ID. */
   String create(Definition definition, Start start);
