@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AmazonManifests {
   public static final String SUMMARY = "manifest-summary.json";
-  static final String FILES = "manifest-files.json";
+  public static final String FILES = "manifest-files.json";
 
   private static final String CHECKSUM = ".md5";
 

@@ -1,13 +1,17 @@
 package io.stillpoint.backup.files;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonReader;
 import io.stillpoint.protocol.model.ImportTable;
 import io.stillpoint.protocol.model.StoredItem;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * key tells which, because every item has one and it is never a map.
  */
 final class AnyJsonParser implements ItemParser {
-  private static final Bytes BYTE_ORDER_MARK = Bytes.utf8("\uFEFF");
   private static final String ITEMS = "Items";
   private static final Set<String> OTHER_SCAN_MEMBERS =
       Set.of(
@@ -43,13 +46,22 @@ final class AnyJsonParser implements ItemParser {
   /** Whether an array of items is open. */
   private boolean inArray;
 
-  AnyJsonParser(InputStream in, String partitionKey) throws IOException {
-    this.partitionKey = partitionKey;
+  /** Returns the parser for UTF-8 text, which is a {@link BatchParser} for a batch file. */
+  static ItemParser of(InputStream in, TableDefinition table) throws IOException {
     BufferedInputStream buffered = new BufferedInputStream(in);
-    buffered.mark(BYTE_ORDER_MARK.length());
-    if (!Bytes.wrap(buffered.readNBytes(BYTE_ORDER_MARK.length())).equals(BYTE_ORDER_MARK)) {
-      buffered.reset();
+    String key = table.key().hash().name();
+    try {
+      if (JsonLayout.of(buffered) == JsonLayout.BATCH) {
+        return new BatchParser(buffered, table.name(), key);
+      }
+    } catch (JsonProcessingException e) {
+      // The real pass reports the fault.
     }
+    return new AnyJsonParser(buffered, key);
+  }
+
+  private AnyJsonParser(BufferedInputStream buffered, String partitionKey) throws IOException {
+    this.partitionKey = partitionKey;
     buffered.mark(2 * MAX_LINE_BYTES);
     List<String> members = firstMembers(buffered);
     buffered.reset();
@@ -82,7 +94,8 @@ final class AnyJsonParser implements ItemParser {
       return null;
     }
     Bytes text = json.value();
-    return () -> decode(JsonFields.parseItem(text).object());
+    long line = line();
+    return () -> decode(text, line, partitionKey);
   }
 
   /** Consumes all that precedes the next item. Returns false at the end of the file. */
@@ -138,14 +151,40 @@ final class AnyJsonParser implements ItemParser {
     json.value();
   }
 
-  private StoredItem decode(Json.Obj object) {
-    Json.Obj item = isWrapper(object) ? new JsonFields(object).child("Item").object() : object;
+  /** Decodes an item or a PutRequest that begins on a line. */
+  static StoredItem decode(Bytes text, long line, String partitionKey) {
+    Json.Obj object = parse(text, line);
+    if (object.get(partitionKey) == null) {
+      if (object.get("DeleteRequest") != null) {
+        throw new IllegalArgumentException("a DeleteRequest cannot be loaded into a new table");
+      } else if (object.get("PutRequest") instanceof Json.Obj request) {
+        object = request;
+      }
+    }
+    Json.Obj item =
+        isWrapper(object, partitionKey) ? new JsonFields(object).child("Item").object() : object;
     Json.Obj typed = item.get(partitionKey) instanceof Json.Obj ? item : withTypes(item);
     return StoredItem.of(ImportTable.item(new Json.Obj(Map.of("Item", typed))));
   }
 
+  private static Json.Obj parse(Bytes text, long firstLine) {
+    try {
+      return JsonFields.parseItem(text).object();
+    } catch (IllegalArgumentException e) {
+      String decoded = new String(text.array(), StandardCharsets.UTF_8);
+      if (!Bytes.utf8(decoded).equals(text)) {
+        throw new IllegalArgumentException("the text is neither UTF-8 nor UTF-16", e);
+      } else if (!JsonFields.MALFORMED.equals(e.getMessage())) {
+        throw e;
+      }
+      long line = firstLine - 1 + JsonReader.findSyntaxError(decoded).orElseThrow(() -> e);
+      throw new IllegalArgumentException(
+          "the item has invalid JSON or a repeated name on line " + line, e);
+    }
+  }
+
   /** The partition key can be named "Item" too. */
-  private boolean isWrapper(Json.Obj object) {
+  private static boolean isWrapper(Json.Obj object, String partitionKey) {
     return object.get("Item") instanceof Json.Obj inner
         && (partitionKey.equals("Item")
             ? inner.get("Item") != null

@@ -68,7 +68,7 @@ abstract class FileItems implements ItemSource.Items {
     Supplier<StoredItem> record = null;
     try {
       if (parser == null) {
-        in = decompress();
+        in = decompress(in, compression);
         uncompressed = new CountingStream(in);
         parser = createParser(uncompressed);
       }
@@ -124,7 +124,8 @@ abstract class FileItems implements ItemSource.Items {
         : QUOTED_VALUE.matcher(Throwables.message(e)).replaceAll("(not shown)");
   }
 
-  private InputStream decompress() throws IOException {
+  static InputStream decompress(InputStream in, ImportFormat.Compression compression)
+      throws IOException {
     return switch (compression) {
       case NONE -> in;
       case GZIP -> new StrictGzipInputStream(in);

@@ -140,13 +140,13 @@ public final class ImportReader implements ItemSource {
       ItemParser createParser(InputStream uncompressed) throws IOException {
         // The files of an export, and an operator's, say by their names what they are.
         boolean byName = format.type() == FileFormat.DYNAMODB_JSON && (local || file.md5() != null);
+        boolean anyLayout = local && file.md5() == null;
+        InputStream in = anyLayout ? Utf8Stream.of(uncompressed) : uncompressed;
         return switch (byName ? FileFormat.ofName(file.key()) : format.type()) {
-          case CSV -> new CsvParser(uncompressed, format, table);
-          case ION -> new IonParser(uncompressed);
+          case CSV -> new CsvParser(in, format, table);
+          case ION -> new IonParser(in);
           case DYNAMODB_JSON ->
-              local && file.md5() == null
-                  ? new AnyJsonParser(uncompressed, table.key().hash().name())
-                  : JsonLinesParser.validating(uncompressed);
+              anyLayout ? AnyJsonParser.of(in, table) : JsonLinesParser.validating(in);
         };
       }
 

@@ -21,6 +21,11 @@ public final class TableSchema {
 
   private TableSchema() {}
 
+  /** Returns whether a member of a description has no counterpart of its name in CreateTable. */
+  public static boolean isDescriptive(String member) {
+    return DESCRIPTIVE.matcher(member).matches();
+  }
+
   /**
    * Converts a CreateTable request, a DescribeTable response or a TableDescription with all of its
    * settings.
@@ -72,9 +77,7 @@ public final class TableSchema {
 
   private static void requireOnly(Set<String> kept, Json.Obj object) {
     for (String name : object.members().keySet()) {
-      if (object.get(name) != null
-          && !kept.contains(name)
-          && !DESCRIPTIVE.matcher(name).matches()) {
+      if (object.get(name) != null && !kept.contains(name) && !isDescriptive(name)) {
         throw new IllegalArgumentException(
             "the member '" + name + "' is unknown or does not apply. Correct or remove it");
       }

@@ -1,120 +1,151 @@
 package io.stillpoint.backup.seed;
 
-import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.backup.request.BackupAdmin;
-import io.stillpoint.backup.request.TableSchema;
+import io.stillpoint.backup.files.LocalFiles;
+import io.stillpoint.backup.files.SourceCursor;
+import io.stillpoint.backup.seed.definition.Definition;
+import io.stillpoint.backup.seed.definition.DefinitionException;
+import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.protocol.json.Json;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonReader;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.model.CreateTable;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
-/** The validated tables of a seed. */
+/**
+ * The validated tables of a seed (DEV-7).
+ *
+ * @param notes a sentence about each file or property that is skipped
+ */
 record Seed(List<SeedTable> tables, List<String> notes) {
-  static Seed read(List<Path> paths, Function<CreateTable, TableDefinition> define) {
-    return new Seed(paths.stream().flatMap(path -> readAll(path).stream()).toList(), List.of());
-  }
-
-  private static final String DEFINITION = ".table.json";
-  private static final Pattern ITEMS =
-      Pattern.compile("(?i)([^.].*)\\.(json|jsonl|ndjson|csv|ion)(\\.gz|\\.zst)?");
-
   /**
-   * Reads the definitions in a folder, in the order of their names.
+   * Reads and validates all definitions and items. It touches no table, and holds one item at a
+   * time.
    *
-   * @throws AdminException if one is invalid, or a file of items would be left out
+   * @param paths absolute paths of files and folders; none for an empty seed
+   * @param region the value of {@code AWS::Region}
+   * @param define applies the server's own rules to a request, without creating the table
+   * @throws AdminException with the place and cause of the first fault
    */
-  static List<SeedTable> readAll(Path folder) {
-    SortedSet<String> tables = new TreeSet<>();
-    Map<String, Path> items = new TreeMap<>();
-    List<String> others = new ArrayList<>();
-    for (String file : list(folder)) {
-      Matcher data = ITEMS.matcher(file);
-      if (file.endsWith(DEFINITION) && !file.startsWith(".")) {
-        tables.add(file.substring(0, file.length() - DEFINITION.length()));
-      } else if (!data.matches()) {
-        others.add(file);
-      } else if (items.put(data.group(1), folder.resolve(file)) != null) {
-        throw new AdminException(
-            folder + " has several files with the items of '" + data.group(1) + "'. Keep one.");
-      }
-    }
-    items.forEach(
-        (table, file) -> {
-          if (!tables.contains(table)) {
-            throw new AdminException(
-                file
-                    + " has no table. Add "
-                    + table
-                    + DEFINITION
-                    + " with its CreateTable request.");
-          }
-        });
-    for (String table : tables) {
-      if (!items.containsKey(table)
-          && others.stream().anyMatch(file -> file.matches(Pattern.quote(table) + "\\.\\w+"))) {
-        throw new AdminException(
-            "The items of '"
-                + table
-                + "' must be in a file that ends in .json, .jsonl, .csv or .ion.");
-      }
-    }
-    if (tables.isEmpty()) {
-      throw new AdminException(
-          folder + " has no file NAME" + DEFINITION + " with a CreateTable request.");
-    }
-    return tables.stream()
-        .map(name -> read(folder, name, Optional.ofNullable(items.get(name))))
-        .toList();
-  }
-
-  private static List<String> list(Path folder) {
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.map(file -> file.getFileName().toString()).toList();
-    } catch (IOException e) {
-      throw new AdminException(folder + " is not a folder that the server can read.");
-    }
-  }
-
-  private static SeedTable read(Path folder, String name, Optional<Path> items) {
-    String file = name + DEFINITION;
+  static Seed read(List<Path> paths, String region, Function<CreateTable, TableDefinition> define) {
+    List<String> notes = new ArrayList<>();
+    SeedFiles files = new SeedFiles(region, notes::add);
     try {
-      String text = Files.readString(folder.resolve(file)).replaceFirst("^\uFEFF", "");
-      JsonReader.findSyntaxError(text)
-          .ifPresent(
-              line -> {
-                throw new AdminException(file + ", line " + line + ": not valid JSON.");
-              });
-      Json.Obj schema = TableSchema.ofDefinition(JsonFields.parse(Bytes.utf8(text)).object());
-      if (schema.get("TableName") instanceof Json.Str given && !given.value().equals(name)) {
+      paths.forEach(files::add);
+    } catch (DefinitionException e) {
+      throw new AdminException(Throwables.message(e));
+    }
+    Map<String, Definition> definitions = byName(files.definitions());
+    Map<String, List<SeedFiles.Items>> items =
+        files.items().stream()
+            .collect(Collectors.groupingBy(file -> tableOf(file, definitions, notes)));
+    if (definitions.isEmpty() && !paths.isEmpty()) {
+      throw refusal(
+          "The seed defines no table. Add a template, or NAME.table.json with a CreateTable request.",
+          notes);
+    }
+    return new Seed(
+        definitions.values().stream()
+            .map(table -> validate(table, items.getOrDefault(table.name(), List.of()), define))
+            .toList(),
+        notes.stream().distinct().toList());
+  }
+
+  private static Map<String, Definition> byName(List<Definition> definitions) {
+    Map<String, Definition> tables = new TreeMap<>();
+    for (Definition table : definitions) {
+      Definition other = tables.put(table.name(), table);
+      if (other != null) {
         throw new AdminException(
-            file + " defines the table '" + given.value() + "'. Name the files after their table.");
+            "%s: table '%s' is already defined in %s. Keep one in the seed."
+                .formatted(table.place(), table.name(), other.place()));
       }
+    }
+    return tables;
+  }
+
+  private static String tableOf(
+      SeedFiles.Items items, Map<String, Definition> tables, List<String> notes) {
+    for (String name : items.names()) {
+      if (tables.containsKey(name)) {
+        return name;
+      }
+      List<Definition> byId =
+          tables.values().stream().filter(table -> table.id().equals(name)).toList();
+      if (byId.size() == 1 && items.kind() != SeedFiles.Kind.BATCH) {
+        return byId.get(0).name();
+      }
+    }
+    throw refusal(
+        "%s: the seed defines no table '%s' for these items. Add its definition%s."
+            .formatted(
+                items.origin(),
+                String.join("' or '", items.names()),
+                tables.isEmpty()
+                    ? ""
+                    : ", or use one of the names " + String.join(", ", tables.keySet())),
+        notes);
+  }
+
+  /** Adds the notes, because one of them may say why a table is missing. */
+  private static AdminException refusal(String message, List<String> notes) {
+    return new AdminException((message + "\n" + String.join("\n", notes)).strip());
+  }
+
+  private static SeedTable validate(
+      Definition table,
+      List<SeedFiles.Items> items,
+      Function<CreateTable, TableDefinition> define) {
+    List<String> exports =
+        items.stream()
+            .filter(each -> each.kind() == SeedFiles.Kind.EXPORT)
+            .map(SeedFiles.Items::origin)
+            .toList();
+    if (exports.size() > 1) {
+      throw new AdminException(
+          "Table '"
+              + table.name()
+              + "' has several exports. Keep one of "
+              + String.join(", ", exports)
+              + ".");
+    }
+    try {
+      TableDefinition defined = define.apply(table.request());
+      List<Path> paths = items.stream().map(SeedFiles.Items::path).toList();
       return new SeedTable(
-          BackupAdmin.target(name).toCreateTable(schema),
-          List.of(),
-          items.stream().toList(),
-          items.stream().count());
-    } catch (IOException e) {
-      throw new AdminException(file + " is not a readable file of UTF-8 text.");
-    } catch (IllegalArgumentException | ServiceException e) {
-      throw new AdminException(file + ": " + e.getMessage());
+          table.request(),
+          table.changes(),
+          paths,
+          paths.stream().mapToLong(path -> countValid(path, defined)).sum());
+    } catch (ServiceException e) {
+      throw new AdminException(table.place() + ": table '" + table.name() + "': " + e.getMessage());
+    }
+  }
+
+  private static long countValid(Path path, TableDefinition table) {
+    try (SourceCursor items =
+        new SourceCursor(
+            LocalFiles.open(List.of(path), LocalFiles.BY_NAME, table),
+            SourceCursor.Checkpoint.START)) {
+      long count = 0;
+      while (items.next() != null) {
+        count++;
+      }
+      return count;
+    } catch (BackupException e) {
+      throw new AdminException(
+          "Cannot read the items of '"
+              + table.name()
+              + "' in "
+              + path.getParent()
+              + ": "
+              + e.getMessage());
     }
   }
 }

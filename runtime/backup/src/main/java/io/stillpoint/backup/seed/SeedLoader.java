@@ -38,10 +38,7 @@ record SeedLoader(FeatureHost host, TableOperations tables, BackupService servic
 
   /** Reads and validates a whole seed, and changes nothing. */
   Seed read(List<Path> paths) {
-    if (paths.isEmpty()) {
-      return new Seed(List.of(), List.of());
-    }
-    Seed seed = Seed.read(paths, this::define);
+    Seed seed = Seed.read(paths, host.region(), this::define);
     if (seed.tables().stream()
         .anyMatch(table -> ChangeLogSettings.of(define(table)).hasRecovery())) {
       service.requireSharedStore();

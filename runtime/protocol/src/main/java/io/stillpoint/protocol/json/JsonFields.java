@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * an export. Malformed input causes an {@code IllegalArgumentException}.
  */
 public record JsonFields(Json.Obj object) {
+  /** The message for a syntax error, as opposed to an exceeded limit. */
+  public static final String MALFORMED = "not a valid JSON object";
+
   /** Above the 42 MB that the values of a legal item can be charged. */
   private static final long MAX_ITEM_TREE_BYTES = 48L << 20;
 
@@ -50,7 +53,7 @@ public record JsonFields(Json.Obj object) {
       throw new IllegalArgumentException("more values than an item can have", e);
     } catch (ServiceException e) {
       throw new IllegalArgumentException(
-          Throwables.message(e).isEmpty() ? "not a valid JSON object" : e.getMessage(), e);
+          Throwables.message(e).isEmpty() ? MALFORMED : e.getMessage(), e);
     }
   }
 

@@ -42,7 +42,7 @@ public record CreateTable(
     indexes = List.copyOf(indexes);
   }
 
-  private static final Shape.Struct SHAPE =
+  public static final Shape.Struct SHAPE =
       Shape.struct(
           "CreateTableInput",
           TableShapes.ATTRIBUTE_DEFINITIONS,

@@ -17,7 +17,7 @@ public record UpdateContinuousBackups(TableRef table, boolean enabled, int days,
     implements TableChange {
   private static final int MAX_DAYS = 35;
   private static final String SPECIFICATION = "PointInTimeRecoverySpecification";
-  private static final Shape.Struct SHAPE =
+  public static final Shape.Struct SHAPE =
       Shape.struct(
           "UpdateContinuousBackupsInput",
           Shapes.TABLE_NAME,

@@ -12,7 +12,7 @@ import io.stillpoint.protocol.validation.Shape;
 public record UpdateTimeToLive(TableRef table, String attributeName, boolean enabled, Json.Obj body)
     implements TableChange {
   private static final String SPECIFICATION = "TimeToLiveSpecification";
-  private static final Shape.Struct SHAPE =
+  public static final Shape.Struct SHAPE =
       Shape.struct(
           "UpdateTimeToLiveInput",
           TableShapes.TABLE_NAME,
