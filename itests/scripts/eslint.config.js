@@ -30,4 +30,5 @@ export default [
       ],
     },
   },
+  { files: ['sdk/npm/*.js'], languageOptions: { sourceType: 'commonjs', globals: globals.node } },
 ];

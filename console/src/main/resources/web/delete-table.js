@@ -22,8 +22,7 @@ class DeleteTable extends Component {
       submit: () => this.submit(),
     };
     if (description.DeletionProtectionEnabled) {
-      return h(Form, form,
-        el('div', notice('warn', 'This table has deletion protection. Turn that off with UpdateTable first.')));
+      return h(Form, form, notice('warn', 'This table has deletion protection. Turn that off with UpdateTable first.'));
     }
     return h(Form, form,
       el('p', 'Its items and indexes are deleted permanently. Its backups are kept.'),

@@ -54,13 +54,19 @@ export class Modal extends Component {
     return /** @type {HTMLDialogElement} */ (this.base);
   }
 
+  focusFirstControl() {
+    /** @type {?HTMLElement} */ (this.element.querySelector(':is(input, select, button):enabled'))?.focus();
+  }
+
   componentDidMount() {
     this.opener = /** @type {?HTMLElement} */ (document.activeElement);
     this.element.showModal();
+    // The browser may have chosen a box that only scrolls.
+    if (document.activeElement?.matches('.fields, .scroll')) this.focusFirstControl();
     // A form replaces its fields after a sign-in, and disables them while it works. Either drops the focus.
     this.observer = new MutationObserver(() => {
       if (!this.element.contains(document.activeElement) || document.activeElement?.matches(':disabled')) {
-        /** @type {?HTMLElement} */ (this.element.querySelector(':is(input, select, button):enabled'))?.focus();
+        this.focusFirstControl();
       }
     });
     this.observer.observe(this.element, { subtree: true, childList: true, attributeFilter: ['disabled'] });

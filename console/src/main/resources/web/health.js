@@ -1,6 +1,6 @@
 import * as format from './format.js';
 import { resources } from './store.js';
-import { badge, card, el, notice, table, withData } from './ui.js';
+import { badge, card, el, notice, withData } from './ui.js';
 
 const SEVERITIES = ['FAILED', 'WARNING', 'OK'];
 
@@ -30,9 +30,8 @@ export function healthBanner() {
     others.length > 0 && el('a', { href: '#health' }, `See ${others.length} more`));
 }
 
-export const HealthPage = () => card('Checks', 'Run about every 10 seconds', withData('health', (results) =>
-  table(worstFirst(results), {
-    Check: (result) => el('strong', format.words(result.check)),
-    Result: (result) => badge(result.status),
-    Detail: (result) => result.detail,
-  })));
+const checkRow = (result) =>
+  el('.task.wide', el('strong', format.words(result.check)), badge(result.status), el('div', result.detail));
+
+export const HealthPage = () =>
+  card('Checks', 'Run about every 10 seconds', withData('health', (results) => worstFirst(results).map(checkRow)));

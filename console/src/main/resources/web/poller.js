@@ -83,7 +83,7 @@ async function wake() {
 }
 
 export const PollerPage = () => withData('poller', (status) => el('.stack',
-  el('.columns',
+  el('.columns.even',
     card('Status', [badge(status.state), button('Wake now', wake)], facts([
       ['Checks since startup', format.count(status.passes)],
       ['Last check', format.time(status.lastPass)],

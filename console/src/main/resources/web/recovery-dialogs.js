@@ -146,4 +146,4 @@ class RestoreToTime extends Component {
 
 export const restoreToTimeButton = (account, name, windows) => windows.length > 0 &&
   button('Restore to a time', () => showDialog(h(RestoreToTime, { account, name, windows })), 'plain',
-    { 'aria-label': `Restore ${name} to a time` });
+    { 'aria-label': `Restore to a time: ${name}` });

@@ -12,7 +12,7 @@ const UPLOAD_PART_BYTES = 256 * 1024;
 const INTERVALS = {
   session: 3, requests: 1, swaps: 1, jobs: 1, backends: 2, poller: 2, health: 3, tables: 5, metrics: 5, plugins: 0.3,
   servers: 3, table: 2, backups: 3, archives: 5, verifications: 3, migrations: 1, instances: 2, recovery: 10,
-  access: 3,
+  access: 3, triggers: 2,
 };
 
 /**

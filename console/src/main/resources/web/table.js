@@ -8,6 +8,7 @@ import { migrationsOf } from './migrations.js';
 import { backUpButton, verifyTableButton } from './recovery-dialogs.js';
 import { archiveRow, backupList } from './recovery.js';
 import { resources, showDialog, use } from './store.js';
+import { triggersOf } from './triggers.js';
 import { badge, button, caption, card, chip, el, empty, facts, h, notice, table, tile, withData } from './ui.js';
 
 const INDEX_KINDS = { GlobalSecondaryIndexes: 'Global', LocalSecondaryIndexes: 'Local', VectorIndexes: 'Vector' };
@@ -126,9 +127,10 @@ export function TablePage({ account, name }) {
     withData(`table:${account}:${name}`, (found) => el('.stack',
       summary(account, name, found),
       migrationsOf(isOwn),
-      recentJobs(isOwn),
+      recentJobs((job) => isOwn(job) && job.kind !== 'trigger'),
       // As in DynamoDB, a table that is being deleted has no schema.
       found.description.KeySchema && [definition(found), indexes(found.description)])),
+    triggersOf(isOwn),
     card('Backups', 'Newest first', backupList(`${account}:${name}:`, empty('This table has no backup'), isOwn)),
     (archives.error || archives.data?.length > 0) && card('Point-in-time recovery', null, archiveRow(account, name)),
     card('Last verification', null, withData(`verifications:${account}:${name}`, verifications)),

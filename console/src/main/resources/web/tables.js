@@ -63,7 +63,7 @@ export class TablesPage extends Component {
       '#Items': (row) => format.count(row.items),
       '#Size': (row) => format.bytes(row.bytes),
       ...metricColumns(),
-      '#': (row) => button('Move', move([row]), 'plain', { 'aria-label': `Move ${nameOf(row)}` }),
+      '#Actions': (row) => button('Move', move([row]), 'plain', { 'aria-label': `Move ${nameOf(row)}` }),
     }, nameOf));
   }
 

@@ -26,7 +26,7 @@ const TONES = {
   ],
   bad: [
     'FAILED', 'REFUSED', 'ABSENT', 'UNAVAILABLE', 'NEEDS_RECOVERY', 'REJECTED', 'QUARANTINED', 'UNRESOLVED',
-    'UNREACHABLE', 'DAMAGED', 'NEEDS_RESYNC', 'UNSIGNED', 'HALTED', 'DENIED',
+    'UNREACHABLE', 'DAMAGED', 'NEEDS_RESYNC', 'UNSIGNED', 'HALTED', 'DENIED', 'GAP',
   ],
   plain: ['IDLE', 'ENDED', 'QUEUED', 'CANCELED', 'STOPPED', 'CONTINUOUS', 'SUPERSEDED'],
 };
@@ -75,7 +75,8 @@ export function table(rows, columns, keyOf = (row, index) => index) {
   const cells = (tag, content) =>
     Object.keys(columns).map((heading) => el(heading.startsWith('#') ? `${tag}.number` : tag, content(heading)));
   const line = (row, index) => el('tr', { key: keyOf(row, index) }, cells('td', (heading) => columns[heading](row)));
-  return el('.scroll', el('table',
+  // The arrow keys scroll a table that is wider than the window.
+  return el('.scroll', { tabindex: 0 }, el('table',
     el('thead', el('tr', cells('th', (heading) => heading.replace('#', '')))),
     el('tbody', rows.map(line))));
 }

@@ -51,7 +51,8 @@ public final class OperatorCreate extends ShellCommand {
 
   @Option(
       names = "--edit-items",
-      description = "May also edit items in the web console, and create any key, role or issuer.")
+      description =
+          "May also edit items and delete tables in the web console, and create any key, role or issuer.")
   boolean editItems;
 
   @Option(

@@ -108,9 +108,17 @@ final class AccessPolicy {
     return invoker.get().may(Permission.ADMINISTER) ? Allowance.ADMINISTRATOR : Allowance.VIEWER;
   }
 
+  boolean mayReadItems(WebExchange exchange) {
+    return mayUseItems(exchange, Permission.READ_ITEMS);
+  }
+
   boolean mayEdit(WebExchange exchange) {
+    return mayUseItems(exchange, Permission.EDIT_ITEMS);
+  }
+
+  private boolean mayUseItems(WebExchange exchange, Permission grant) {
     return settings.itemExplorer()
-        && invoker(exchange).filter(invoker -> invoker.may(Permission.EDIT_ITEMS)).isPresent();
+        && invoker(exchange).filter(invoker -> invoker.may(grant)).isPresent();
   }
 
   private Optional<Invoker> invoker(WebExchange exchange) {

@@ -161,6 +161,12 @@ final class Router implements AdminServer.Handler {
               settings.itemExplorer(),
               access.mayEdit(exchange),
               access.mayRead(exchange) ? dataFolder : ""));
+    } else if (path.equals("/api/triggers")) {
+      if (!isAuthenticated(exchange)) {
+        // Whoever knows the URL of a function may be able to call it.
+        throw new HttpException(401, "Sign in to see triggers.");
+      }
+      exchange.sendJson(200, status.triggers(access.mayReadItems(exchange)));
     } else if (path.startsWith(API)) {
       access.requireReader(exchange);
       if (path.equals("/api/recovery") && !isAuthenticated(exchange)) {

@@ -35,6 +35,7 @@ import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundles;
 import io.stillpoint.plugins.SettingDescription;
 import io.stillpoint.plugins.SharedConfiguration;
+import io.stillpoint.triggers.admin.Triggers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -101,6 +102,7 @@ public final class StatusApi {
   @Reference volatile Optional<SharedConfiguration> configurationService;
   @Reference volatile Optional<BackendBundles> bundleService;
   @Reference volatile Optional<RecoveryPlanner> plannerService;
+  @Reference volatile Optional<Triggers> triggerService;
   @Reference Instances instances;
   @Reference PluginApi plugins;
   @Reference RecoveryApi recovery;
@@ -148,6 +150,13 @@ public final class StatusApi {
       throw HttpException.notFound();
     }
     return probe(resource, () -> load(resource));
+  }
+
+  /** Lists the triggers. The errors of their functions can quote items. */
+  List<Triggers.Summary> triggers(boolean mayReadItems) {
+    return probe("triggers", () -> require(triggerService).list()).stream()
+        .map(trigger -> mayReadItems ? trigger : trigger.withoutItemData())
+        .toList();
   }
 
   private Object readOfTable(String kind, String account, String name) {

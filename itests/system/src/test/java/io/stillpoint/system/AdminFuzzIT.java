@@ -51,7 +51,7 @@ class AdminFuzzIT {
                   "/api/", "health metrics servers migrations archives recovery instances plugins"),
               routes(
                   "/api/", "items poller/wake backups: table:000000000000: archives:000000000000:"),
-              routes("/api/", "verifications:000000000000: access access/explain"),
+              routes("/api/", "verifications:000000000000: triggers access access/explain"),
               routes("/api/items/", "open add replace delete create-table delete-table"),
               routes("/api/swaps/", "dry-run start abort back finish"),
               routes("/api/plugins/", "upload upload/ inspect install update start stop uninstall"),

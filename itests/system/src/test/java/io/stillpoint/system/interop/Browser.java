@@ -66,10 +66,10 @@ final class Browser implements AutoCloseable {
 
   /** Sets the window's width in pixels and the preferred color scheme. */
   void emulate(int width, String scheme) {
-    resize(width, HEIGHT);
     driver.executeCdpCommand(
         "Emulation.setEmulatedMedia",
         Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
+    resize(width, HEIGHT);
   }
 
   private void resize(int width, long height) {
@@ -78,8 +78,23 @@ final class Browser implements AutoCloseable {
         Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
   }
 
-  Object run(String script) {
-    return driver.executeScript(script);
+  Object run(String script, Object... arguments) {
+    return driver.executeScript(script, arguments);
+  }
+
+  /** Runs a script that returns an array of strings, or a promise of one. */
+  List<String> texts(String script) {
+    return ((List<?>) run(script)).stream().map(String.class::cast).toList();
+  }
+
+  boolean hasDialog() {
+    return run("return document.querySelector('dialog')") != null;
+  }
+
+  /** Waits until the page has been drawn, and has no placeholder left. */
+  void awaitData() throws Exception {
+    run("return new Promise(requestAnimationFrame)");
+    awaitElement("body:not(:has(.loading, [aria-busy=true]))");
   }
 
   /** Moves to the button or link with a label by the Tab key alone, and presses Enter. */
@@ -167,7 +182,7 @@ final class Browser implements AutoCloseable {
   }
 
   private void savePage(String name, int width) throws IOException {
-    if (run("return document.querySelector('dialog')") == null) {
+    if (!hasDialog()) {
       resize(width, (Long) run("return Math.min(2400, document.documentElement.scrollHeight)"));
     }
     screenshot(name);

@@ -236,7 +236,7 @@ class ConsolePagesIT {
     browser.press("Verify backup");
     browser.awaitText("DeletedTableBackup Orders Intact");
     browser.screenshots("table-deleted");
-    browser.press("Restore Orders to a time");
+    browser.press("Restore to a time: Orders");
     browser.awaitFocus("Timeline");
     browser.keys(Keys.HOME, Keys.ARROW_RIGHT);
     Instant.parse((String) browser.run("return document.querySelector('[name=time]').value"));
@@ -244,7 +244,7 @@ class ConsolePagesIT {
     browser.press("Start restore");
     browser.awaitText("Orders-restored Restore Completed 120");
     visit("recovery", "Restore to a time");
-    browser.press("Restore Orders to a time");
+    browser.press("Restore to a time: Orders");
     browser.type("[name=name]", "Latest" + Keys.ENTER);
     browser.awaitText("Latest Restore Completed 119");
   }

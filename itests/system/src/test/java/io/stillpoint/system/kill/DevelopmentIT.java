@@ -66,6 +66,7 @@ class DevelopmentIT {
       signIn(
           server, AdminClient.parse(server.command("console:token --json")).get("token").asText());
       assertContains("--edit-items", post("items/delete", Map.of("key", KEY)).toString());
+      assertContains("--edit-items", post("items/delete-table", Map.of()).toString());
       signIn(
           server,
           AdminClient.parse(
@@ -147,6 +148,25 @@ class DevelopmentIT {
       assertEquals(seeded, onlyItem(sdk, "Orders"));
       sdk.executeStatement(update -> update.statement("UPDATE Orders SET n = 5 WHERE id = 'a'"));
       await("the trigger", () -> function.processed.contains(5L));
+      server.stop();
+    }
+  }
+
+  @Test
+  @Tag("DEV-8")
+  void deletesOnlyUnprotectedTableAndAuditsBothAttempts() throws Exception {
+    try (ServerProcess server = ServerProcess.startWith("--dev", "--seed", seed.toString());
+        DynamoDbClient sdk = Workloads.connect(server)) {
+      signIn(server, server.awaitOutput("#sign-in=(\\S+)"));
+      sdk.updateTable(table -> table.tableName("Orders").deletionProtectionEnabled(true));
+      assertContains("protected", post("items/delete-table", Map.of()).toString());
+      sdk.updateTable(table -> table.tableName("Orders").deletionProtectionEnabled(false));
+      assertEquals("{}", post("items/delete-table", Map.of()).toString());
+
+      Workloads.await("the deletion", () -> sdk.listTables().tableNames().isEmpty());
+      String audit = Files.readString(server.data().resolve("log/audit.log"));
+      String attempt = ".*developer[^\n]*DeleteTable[^\n]*Orders[^\n]*";
+      assertTrue(audit.matches("(?s)" + attempt + "failed" + attempt + "done.*"), audit);
       server.stop();
     }
   }
