@@ -40,6 +40,9 @@
         <include>examples/lambda/*.js</include>
         <include>examples/lambda/package.json</include>
         <include>examples/opentofu/main.tf</include>
+        <include>examples/pytest/*.py</include>
+        <include>examples/pytest/requirements.txt</include>
+        <include>examples/pytest/seed/*</include>
         <include>examples/tenants/*-policy.json</include>
         <include>examples/tenants/Shop.java</include>
         <include>examples/tenants/package.json</include>

@@ -76,13 +76,9 @@ class ReadmeIT {
     List<String> readme = Files.readAllLines(home.resolve("README.md"));
     Transcript transcript = Transcript.of(readme);
     assertFalse(transcript.output().isEmpty(), "the README has a transcript");
-    String exportLine = startServer(home, readme);
+    startServer(home, readme);
     String output =
-        run(
-            home,
-            exportLine
-                + "\n"
-                + String.join("\n", transcript.commands()).replace(":8000", ":" + port));
+        run(home, String.join("\n", transcript.commands()).replace(":8000", ":" + port));
     Iterator<String> printed = output.lines().map(ReadmeIT::withoutPadding).iterator();
     for (String shown : transcript.output()) {
       String regex = Pattern.quote(withoutPadding(shown)).replace("…", "\\E.*\\Q");
@@ -93,8 +89,7 @@ class ReadmeIT {
     }
   }
 
-  /** Returns the line that the server prints for the second terminal. */
-  private String startServer(Path home, List<String> readme) throws Exception {
+  private void startServer(Path home, List<String> readme) throws Exception {
     String command =
         readme.stream()
             .filter(line -> line.startsWith(INDENT + "bin/stillpoint"))
@@ -102,14 +97,12 @@ class ReadmeIT {
             .orElseThrow();
     Path log = folder.resolve("server.txt");
     Process server = start(home, "exec " + command, log);
-    Pattern exportLine = Pattern.compile("export STILLPOINT_DATA=.*\n");
     Workloads.await(
         "the server has started",
         () -> {
           assertTrue(server.isAlive(), Files.readString(log));
-          return exportLine.matcher(Files.readString(log)).find();
+          return Files.readString(log).contains("#sign-in=");
         });
-    return exportLine.matcher(Files.readString(log)).results().findFirst().orElseThrow().group();
   }
 
   private String run(Path home, String script) throws Exception {
@@ -130,9 +123,9 @@ class ReadmeIT {
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     builder.environment().put("STILLPOINT_PORT", port);
     builder.environment().put("STILLPOINT_CLASS_CACHE", "off");
-    builder
-        .environment()
-        .put("STILLPOINT_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + folder);
+    builder.environment().put("STILLPOINT_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+    // For the commands too, so that they find no other development server.
+    builder.environment().put("JDK_JAVA_OPTIONS", "-Djava.io.tmpdir=" + folder);
     Process process = builder.start();
     processes.add(process);
     return process;

@@ -51,17 +51,13 @@ final class Banner {
   /**
    * Returns the sign-in link of {@code --dev}. A browser does not send its fragment to any server.
    */
-  static String forDevelopment(String console, String token, DataFolder folder) {
+  static String forDevelopment(String console, String token) {
     return """
         Browse and edit the items:
 
           %s/#sign-in=%s
-
-        Before commands such as dev:reset and trigger:create:
-
-          export STILLPOINT_DATA=%s
         """
-        .formatted(console, token, quoted(folder.root().toString()));
+        .formatted(console, token);
   }
 
   /** Returns the warning for {@code --no-auth}. */
@@ -83,7 +79,7 @@ final class Banner {
         : program;
   }
 
-  private static String quoted(String text) {
+  static String quoted(String text) {
     return text.matches("[\\w@%+=:,./~-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 }

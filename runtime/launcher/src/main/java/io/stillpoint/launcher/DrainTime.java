@@ -22,7 +22,7 @@ record DrainTime(Duration onLoopback, Duration onNetwork) {
     } else if (invocation.deployment().database().isPresent()) {
       return always(DEFAULT);
     }
-    return invocation.inMemory() || invocation.noAuth()
+    return invocation.inMemory() || invocation.dev() || invocation.noAuth()
         ? NONE
         : new DrainTime(Duration.ZERO, DEFAULT);
   }

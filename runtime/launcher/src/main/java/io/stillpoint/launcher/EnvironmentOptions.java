@@ -1,6 +1,7 @@
 package io.stillpoint.launcher;
 
 import io.stillpoint.launcher.data.DataFolder;
+import io.stillpoint.launcher.data.DevelopmentFolder;
 import io.stillpoint.launcher.error.LaunchException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +26,10 @@ final class EnvironmentOptions {
           "drain",
           "seed");
 
-  /** A server in memory ignores these, as it does the data folder. */
+  /**
+   * A server in memory or with {@code --dev} takes neither these nor its data folder from the
+   * environment. The container image always sets the folder.
+   */
   private static final List<String> DEPLOYMENT_OPTIONS =
       List.of("database", "database-password", "master-key");
 
@@ -36,10 +40,8 @@ final class EnvironmentOptions {
    */
   static Invocation parse(Map<String, String> environment, String... args) throws LaunchException {
     Invocation explicit = Invocation.parse(args);
-    String data = environment.getOrDefault("STILLPOINT_DATA", "");
-    if (explicit.dev() && !data.isEmpty() && DataFolder.hasSeenKeys(Path.of(data))) {
-      throw LaunchException.usage(
-          "--dev is refused, because the folder of STILLPOINT_DATA has access keys.");
+    if (explicit.dev() && explicit.verb() == Invocation.Verb.START) {
+      refuseDeployment(environment);
     }
     List<String> options =
         new ArrayList<>(explicit.verb() == Invocation.Verb.START ? START_OPTIONS : List.of());
@@ -47,7 +49,7 @@ final class EnvironmentOptions {
       // A repeated --seed would add to the variable instead of replacing it.
       options.remove("seed");
     }
-    if (!explicit.inMemory()) {
+    if (!explicit.inMemory() && !explicit.dev()) {
       options.add("data");
       if (explicit.verb() == Invocation.Verb.START) {
         options.addAll(DEPLOYMENT_OPTIONS);
@@ -72,6 +74,21 @@ final class EnvironmentOptions {
           "A database's password is given, but neither --database nor STILLPOINT_DATABASE.");
     }
     return invocation;
+  }
+
+  /** Refuses {@code --dev} in the environment of a real server, whose clients it would receive. */
+  private static void refuseDeployment(Map<String, String> environment) throws LaunchException {
+    if (!environment.getOrDefault("STILLPOINT_DATABASE", "").isEmpty()) {
+      throw LaunchException.usage(
+          "--dev has its own storage, and cannot be combined with STILLPOINT_DATABASE. Unset that variable.");
+    }
+    String data = environment.getOrDefault("STILLPOINT_DATA", "");
+    if (!data.isEmpty()
+        && DataFolder.hasSeenKeys(Path.of(data))
+        && !new DevelopmentFolder(Path.of(data)).exists()) {
+      throw LaunchException.usage(
+          "--dev is refused, because the folder of STILLPOINT_DATA has access keys.");
+    }
   }
 
   private static Invocation parseCombined(List<String> combined, List<String> variables)

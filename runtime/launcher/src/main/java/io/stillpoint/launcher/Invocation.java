@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * @param instantTables whether table operations respond only once their effect is complete
  * @param replacesLocal whether DynamoDB Local's {@code -inMemory} or {@code -sharedDb} was given
  * @param noAuth whether to serve unsigned requests on any address
- * @param dev whether this is a development server, which is also in memory and has instant tables
+ * @param dev whether this is a development server, which also has instant tables
  * @param seed the files and folders of the tables to load at the start
  * @param pin the jar of a backend to pin before the start
  * @param port the endpoint port; 0 selects a free one

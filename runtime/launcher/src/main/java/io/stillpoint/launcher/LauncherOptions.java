@@ -34,7 +34,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     header = "Stillpoint, a DynamoDB-compatible table server.",
     synopsisHeading = "%nUsage:%n",
     customSynopsis = {
-      "  bin/stillpoint [start] [--data DIR | --in-memory | --dev] [OPTION...]",
+      "  bin/stillpoint [start] [--data DIR | --in-memory] [--dev] [OPTION...]",
       "  bin/stillpoint stop   [--data DIR]",
       "  bin/stillpoint shell  [--data DIR]",
       "  bin/stillpoint exec COMMAND  [--data DIR]",
@@ -91,7 +91,7 @@ final class LauncherOptions {
 
   @Option(
       names = "--dev",
-      description = "For development: in memory, with instant tables and item editing.")
+      description = "For development: resets and item editing. In memory without --data.")
   boolean dev;
 
   @Option(
@@ -216,7 +216,7 @@ final class LauncherOptions {
     return new Invocation(
         verb,
         Optional.ofNullable(options.data),
-        options.inMemory || options.dev,
+        options.inMemory || (options.dev && options.data == null),
         options.instantTables || options.dev,
         DynamoDbLocalFlags.replacesLocal(args),
         options.noAuth,
@@ -300,10 +300,7 @@ final class LauncherOptions {
       throw usage("--dev, --seed and --cors apply only to start.");
     } else if ((dev || inMemory) && database != null) {
       throw usage(
-          "--dev and --in-memory keep tables in memory, and cannot be combined with --database.");
-    } else if (dev && data != null) {
-      throw usage(
-          "--dev keeps tables in memory, and never opens a data folder or its access keys. To keep tables, use --data with --instant-tables.");
+          "--dev and --in-memory have their own storage, and cannot be combined with --database.");
     } else if (dev && SuppliedKey.isPresent()) {
       throw usage("--dev is refused, because the environment supplies an access key.");
     } else if (!starting && pin != null) {

@@ -70,9 +70,11 @@ public final class Main {
       case START ->
           new Server(invocation, program, ParentPipe.requestedBy(System.getenv()))
               .run(address -> {});
-      case STOP -> StopCommand.run(invocation.dataFolder(), System.out);
-      case SHELL -> ShellClient.interactive(new LocalServer(invocation.dataFolder()));
-      case EXEC -> ShellClient.exec(new LocalServer(invocation.dataFolder()), invocation.command());
+      case STOP -> StopCommand.run(ServerFinder.dataFolder(invocation), System.out);
+      case SHELL -> ShellClient.interactive(new LocalServer(ServerFinder.dataFolder(invocation)));
+      case EXEC ->
+          ShellClient.exec(
+              new LocalServer(ServerFinder.dataFolder(invocation)), invocation.command());
     };
   }
 }

@@ -2,6 +2,7 @@ package io.stillpoint.launcher;
 
 import io.stillpoint.launcher.data.DataFolder;
 import io.stillpoint.launcher.data.DefaultFiles;
+import io.stillpoint.launcher.data.DiscoveryEntry;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.launcher.framework.Distribution;
@@ -18,6 +19,7 @@ import io.stillpoint.plugins.config.Definition;
 import io.stillpoint.plugins.config.ServerOptions;
 import io.stillpoint.server.config.Development;
 import io.stillpoint.server.config.ServerKeys;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,6 +49,8 @@ final class Server {
   private final Optional<String> signInToken;
 
   private final Terminal terminal = new Terminal(System.out, System.err);
+
+  private volatile Optional<DiscoveryEntry> discoveryEntry = Optional.empty();
 
   Server(Invocation invocation, String program, Optional<ParentPipe> parent) {
     this.invocation = invocation;
@@ -85,6 +89,9 @@ final class Server {
         StartupProgress progress = new StartupProgress(invocation.startTimeout(), terminal::warn);
         framework.start(progress);
         String address = Readiness.await(framework.context(), home, progress);
+        if (invocation.dev()) {
+          makeDiscoverable(address, folder);
+        }
         framework.startDeferredConsole(progress);
         new WarmUpClient(framework.context()).run(invocation.warmUp(), progress);
         if (framework.isStopping()) {
@@ -97,7 +104,7 @@ final class Server {
                 address, Readiness.adminAddress(framework.context()), folder, log.file(), program));
         Optional<String> console = Readiness.adminAddress(framework.context());
         if (signInToken.isPresent() && console.isPresent()) {
-          terminal.info(Banner.forDevelopment(console.get(), signInToken.get(), folder));
+          terminal.info(Banner.forDevelopment(console.get(), signInToken.get()));
         }
         if (invocation.noAuth()) {
           terminal.info(Banner.withoutAuthentication(address));
@@ -128,9 +135,21 @@ final class Server {
     }
   }
 
+  private void makeDiscoverable(String address, DataFolder folder) {
+    try {
+      discoveryEntry =
+          Optional.of(DiscoveryEntry.publish(new DiscoveryEntry.Server(address, folder.root())));
+    } catch (IOException e) {
+      terminal.warn(
+          "Commands need --data to find this server, which cannot write " + e.getMessage());
+    }
+  }
+
   private DataFolder openFolder() throws LaunchException {
     if (invocation.inMemory()) {
       return DataFolder.temporary();
+    } else if (invocation.dev()) {
+      return DataFolder.openForDevelopment(invocation.dataFolder());
     }
     return invocation.deployment().database().isPresent()
         ? DataFolder.openWithoutDefaults(invocation.dataFolder())
@@ -219,6 +238,7 @@ final class Server {
   }
 
   private void close(DataFolder folder, ServerLog log) {
+    discoveryEntry.ifPresent(DiscoveryEntry::close);
     log.stop();
     folder.close();
     terminal.flush(FLUSH_TIMEOUT);

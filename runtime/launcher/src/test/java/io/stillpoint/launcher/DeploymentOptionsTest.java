@@ -73,7 +73,7 @@ class DeploymentOptionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"--dev", "--in-memory", "stop", "table:list"})
+  @ValueSource(strings = {"--in-memory", "stop", "table:list"})
   void ignoresVariablesInMemoryAndInClients(String argument) throws Exception {
     assertEquals(
         DeploymentOptions.NONE, EnvironmentOptions.parse(ENVIRONMENT, argument).deployment());

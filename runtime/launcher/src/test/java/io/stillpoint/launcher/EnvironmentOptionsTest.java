@@ -1,6 +1,7 @@
 package io.stillpoint.launcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,6 +33,32 @@ class EnvironmentOptionsTest {
           Invocation.parse(command, "--data=/srv/tables"),
           EnvironmentOptions.parse(ENVIRONMENT, command));
     }
+  }
+
+  @Test
+  @Tag("DEV-6")
+  void developmentTakesItsFolderOnlyFromCommandLine() throws Exception {
+    assertTrue(EnvironmentOptions.parse(ENVIRONMENT, "--dev").inMemory());
+    assertEquals(
+        Invocation.parse("--dev", "--data=d", "--port=8001"),
+        EnvironmentOptions.parse(ENVIRONMENT, "--dev", "--data=d"));
+  }
+
+  @Test
+  @Tag("DEV-6")
+  void developmentRefusesDatabaseVariable() {
+    Map<String, String> environment = Map.of("STILLPOINT_DATABASE", "postgres://app@db/tables");
+    assertThrows(LaunchException.class, () -> EnvironmentOptions.parse(environment, "--dev"));
+    assertThrows(
+        LaunchException.class, () -> EnvironmentOptions.parse(environment, "--dev", "--data=d"));
+  }
+
+  @Test
+  @Tag("DEV-6")
+  void onlyFlagsOfDynamoDbLocalReplaceIt() throws Exception {
+    assertTrue(EnvironmentOptions.parse(ENVIRONMENT, "-inMemory").replacesLocal());
+    assertTrue(EnvironmentOptions.parse(ENVIRONMENT, "-sharedDb").replacesLocal());
+    assertFalse(EnvironmentOptions.parse(ENVIRONMENT, "--in-memory").replacesLocal());
   }
 
   @Test

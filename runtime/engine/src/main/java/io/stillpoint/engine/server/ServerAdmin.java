@@ -29,6 +29,7 @@ import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.server.config.Development;
 import io.stillpoint.server.hook.StepListener;
 import io.stillpoint.support.concurrent.Wait;
 import java.net.InetAddress;
@@ -227,6 +228,10 @@ public final class ServerAdmin implements Servers {
 
   @Override
   public void moveHome(String instance) {
+    if (Development.isEnabled(context::getProperty)) {
+      throw new AdminException(
+          "A server with --dev keeps its own metadata store. Nothing was changed.");
+    }
     var subject =
         LocalJob.Subject.withoutTable("move", "Move of the metadata store to " + instance);
     try {

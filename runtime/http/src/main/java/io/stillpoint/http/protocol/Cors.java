@@ -28,7 +28,11 @@ public record Cors(Set<String> origins) {
     }
     DirectResponse refusal =
         DirectResponse.forbidden(
-            "The origin is not in 'corsOrigins' in etc/io.stillpoint.http.cfg.");
+                "The origin is not in 'corsOrigins' in etc/io.stillpoint.http.cfg.")
+            .withReason(
+                "The origin "
+                    + request.headers().get(HttpHeaderNames.ORIGIN)
+                    + " is not allowed. Add it with --cors.");
     return request.method().equals(HttpMethod.HEAD) ? refusal.withoutBody() : refusal;
   }
 

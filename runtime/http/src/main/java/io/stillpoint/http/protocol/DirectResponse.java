@@ -2,6 +2,7 @@ package io.stillpoint.http.protocol;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.request.Response;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A response that the HTTP layer produces without calling the engine: a protocol error, an overload
@@ -20,13 +21,16 @@ public record DirectResponse(Response response, MediaType type, boolean close) {
 
   /** Returns DynamoDB's 404 for a request that is not a JSON POST to the root path. */
   public static DirectResponse notAnApiRequest() {
-    return new DirectResponse(new Response(404, UNKNOWN_OPERATION), MediaType.NONE, false);
+    return new DirectResponse(new Response(404, UNKNOWN_OPERATION), MediaType.NONE, false)
+        .withReason(
+            "The API takes only a POST to the path /, with the Content-Type application/x-amz-json-1.0.");
   }
 
   /** Returns DynamoDB's error for a missing or malformed X-Amz-Target header. */
   public static DirectResponse unknownOperation(MediaType type) {
     Bytes body = Bytes.utf8("{\"__type\":\"" + CORAL + "UnknownOperationException\"}");
-    return new DirectResponse(new Response(400, body), type, false);
+    return new DirectResponse(new Response(400, body), type, false)
+        .withReason("The X-Amz-Target header is missing, or names no operation of DynamoDB.");
   }
 
   /** Returns DynamoDB's response to GET /, including the trailing space. */
@@ -47,7 +51,8 @@ public record DirectResponse(Response response, MediaType type, boolean close) {
 
   /** Returns DynamoDB's empty 413 for an oversized body. */
   public static DirectResponse tooLarge() {
-    return new DirectResponse(new Response(413, Bytes.EMPTY), MediaType.NONE, true);
+    return new DirectResponse(new Response(413, Bytes.EMPTY), MediaType.NONE, true)
+        .withReason("The body is larger than the server accepts.");
   }
 
   /** Returns a 503, which guarantees that the request was not applied and can be retried. */
@@ -76,7 +81,13 @@ public record DirectResponse(Response response, MediaType type, boolean close) {
 
   /** Removes the body for a HEAD request; the client would read it as the next response. */
   public DirectResponse withoutBody() {
-    return new DirectResponse(new Response(response.status(), Bytes.EMPTY), type, close);
+    return new DirectResponse(new Response(response.status(), Bytes.EMPTY), type, close)
+        .withReason(response.reason());
+  }
+
+  /** Replaces the {@linkplain Response#reason reason for the log}. */
+  public DirectResponse withReason(@Nullable String reason) {
+    return new DirectResponse(response.withReason(reason), type, close);
   }
 
   /** Returns a server's fault as STS reports it. The message must need no escaping. */
@@ -84,7 +95,8 @@ public record DirectResponse(Response response, MediaType type, boolean close) {
     String body =
         "<ErrorResponse><Error><Type>Receiver</Type><Code>%s</Code><Message>%s</Message></Error></ErrorResponse>"
             .formatted(code, message);
-    return new DirectResponse(new Response(status, Bytes.utf8(body)), MediaType.QUERY, false);
+    return new DirectResponse(new Response(status, Bytes.utf8(body)), MediaType.QUERY, false)
+        .withReason(message);
   }
 
   private static DirectResponse json(
@@ -104,6 +116,7 @@ public record DirectResponse(Response response, MediaType type, boolean close) {
       }
     }
     return new DirectResponse(
-        new Response(status, Bytes.utf8(text.append("\"}").toString())), type, close);
+            new Response(status, Bytes.utf8(text.append("\"}").toString())), type, close)
+        .withReason(message);
   }
 }

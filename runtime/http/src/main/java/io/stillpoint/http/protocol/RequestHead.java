@@ -26,7 +26,7 @@ public final class RequestHead {
 
   private RequestHead() {}
 
-  /** Returns the operation name of a request that passed {@link #check}; empty for a form. */
+  /** Returns the operation that a request names; empty if it names none, as a form does. */
   public static String operation(HttpRequest request) {
     String target = request.headers().get(TARGET, "");
     return target.substring(target.indexOf('.') + 1);
@@ -75,11 +75,12 @@ public final class RequestHead {
       return response;
     }
     HttpMethod method = request.method();
-    if (!method.equals(HttpMethod.POST)) {
-      return (method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD))
-              && isRoot(request.uri())
-          ? health.apply(method)
-          : DirectResponse.notAnApiRequest();
+    if ((method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD))
+        && isRoot(request.uri())) {
+      // The answer to a probe is no rejection, whatever its status.
+      return health.apply(method).withReason(null);
+    } else if (!method.equals(HttpMethod.POST)) {
+      return DirectResponse.notAnApiRequest();
     }
     MediaType type = MediaType.of(request);
     if (type == MediaType.NONE || !isRoot(request.uri())) {

@@ -11,6 +11,7 @@ import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
 import io.stillpoint.http.config.Limits;
+import io.stillpoint.http.config.Mode;
 import io.stillpoint.http.protocol.DirectResponse;
 import io.stillpoint.listener.Client;
 import io.stillpoint.server.net.Evictions;
@@ -232,6 +233,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
    * Accounts for a response that has reached the event loop, and sends it if it is next in order.
    */
   void onResponse(Exchange exchange) {
+    if (server.settings().mode() == Mode.DEVELOPMENT) {
+      RejectionLog.record(exchange.name, exchange.response());
+    }
     responses.onReady(exchange);
     if (exchange.authenticated) {
       client.onAuthenticatedResponse();

@@ -31,6 +31,9 @@ final class Exchange extends AtomicReference<Response>
   /** The response's content type. This field and those below are confined to the event loop. */
   MediaType type = MediaType.JSON_1_0;
 
+  /** What the log calls the request: its operation, or else its method. */
+  String name = "a request";
+
   boolean keepAlive = true;
 
   boolean fromBrowser;

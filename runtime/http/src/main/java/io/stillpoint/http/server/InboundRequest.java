@@ -62,6 +62,8 @@ final class InboundRequest {
       abort(RequestHead.malformed(request.decoderResult().cause()));
       return;
     }
+    operation = RequestHead.operation(request);
+    exchange.name = operation.isEmpty() ? request.method().name() : operation;
     exchange.keepAlive = HttpUtil.isKeepAlive(request);
     exchange.type = MediaType.of(request);
     exchange.fromBrowser = RequestHead.isFromBrowser(request);
@@ -77,7 +79,6 @@ final class InboundRequest {
       directResponse = DirectResponse.tooLarge();
     }
     if (directResponse == null) {
-      operation = RequestHead.operation(request);
       host = RequestHead.host(request);
       envelope =
           new HttpEnvelope(

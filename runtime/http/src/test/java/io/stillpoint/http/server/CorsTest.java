@@ -57,7 +57,10 @@ class CorsTest extends ServerTest {
 
   private RawResponse compressedResponse(String header) throws Exception {
     RawClient client = connect().send(RawClient.post("GetItem", "{}", header));
-    engine.next().reply().accept(new Response(200, Bytes.utf8("compressed"), () -> {}, "gzip"));
+    engine
+        .next()
+        .reply()
+        .accept(new Response(200, Bytes.utf8("compressed"), () -> {}, "gzip", null));
     return client.read();
   }
 

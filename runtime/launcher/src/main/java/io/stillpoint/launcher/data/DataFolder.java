@@ -33,6 +33,8 @@ public final class DataFolder implements AutoCloseable {
     FILES,
     /** {@code --database}, which needs no files. */
     OPTION,
+    /** The default files of a {@link DevelopmentFolder}. */
+    DEVELOPMENT,
     /** The default files of a temporary folder. */
     MEMORY
   }
@@ -110,6 +112,7 @@ public final class DataFolder implements AutoCloseable {
     }
     FolderFormat format = new FolderFormat(root);
     format.check();
+    checkPurpose(root, home);
     DiskSpaceCheck.require(root, LOCK_AND_LOG_BYTES);
     for (String name : SUBFOLDERS) {
       Path folder = root.resolve(name);
@@ -137,9 +140,15 @@ public final class DataFolder implements AutoCloseable {
         LeftoverFolders.mark(root);
       }
       boolean firstStart = !format.isRecorded();
+      if (firstStart && home == Home.DEVELOPMENT) {
+        new DevelopmentFolder(root).create();
+      }
+      // Again, because another server may have used the folder before this one got the lock.
+      checkPurpose(root, home);
       // Later starts do not recreate a file that the operator has deleted, and create no
       // SQLite database for a server that has only lost its --database.
-      boolean lostFiles = isEmpty(folder.etc()) && Files.exists(root.resolve("data/local.db"));
+      boolean lostFiles =
+          isEmpty(folder.etc()) && Files.exists(root.resolve(DefaultFiles.DATABASE));
       if (home != Home.OPTION && (firstStart || lostFiles)) {
         DefaultFiles.writeMissing(folder.etc(), temporary);
       }
@@ -158,7 +167,20 @@ public final class DataFolder implements AutoCloseable {
     return open(folder, Home.OPTION);
   }
 
-  private static boolean isEmpty(Path folder) throws IOException {
+  /** Like {@link #open(Path)}, for a server with {@code --dev}; see {@link DevelopmentFolder}. */
+  public static DataFolder openForDevelopment(Path folder) throws LaunchException {
+    return open(folder, Home.DEVELOPMENT);
+  }
+
+  private static void checkPurpose(Path root, Home home) throws IOException, LaunchException {
+    if (home == Home.DEVELOPMENT) {
+      new DevelopmentFolder(root).requireUsable();
+    } else {
+      new DevelopmentFolder(root).requireAbsent();
+    }
+  }
+
+  static boolean isEmpty(Path folder) throws IOException {
     try (Stream<Path> files = Files.list(folder)) {
       return files.findAny().isEmpty();
     }

@@ -22,6 +22,9 @@ public final class DefaultFiles {
   /** The configuration of the default SQLite instance. */
   static final String INSTANCE_FILE = "io.stillpoint.sqlite-local.cfg";
 
+  /** The database of that instance, relative to the data folder. */
+  static final String DATABASE = "data/local.db";
+
   private static final String DEFAULT_HOME = ServerKeys.HOME.defaultValue();
 
   private static final String SERVER_TEXT =

@@ -125,6 +125,7 @@ final class ContentCoding {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return new Response(plain.status(), Bytes.wrap(bytes.toByteArray()), plain.onRelease(), coding);
+    return new Response(
+        plain.status(), Bytes.wrap(bytes.toByteArray()), plain.onRelease(), coding, plain.reason());
   }
 }

@@ -142,7 +142,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
     } catch (RuntimeException e) {
       ServiceException error = ErrorResponses.translate(request, e);
       listener.record(request, null, null, "", error, 0);
-      return ErrorResponses.of(error);
+      return ErrorResponses.of(error, List.of());
     }
   }
 
@@ -368,7 +368,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
     private Response errorResponse(Throwable failure) {
       ServiceException translated = ErrorResponses.translate(request, Stages.unwrap(failure));
       error = translated;
-      return ErrorResponses.of(translated);
+      return ErrorResponses.of(translated, call == null ? List.of() : call.resources());
     }
 
     private void respond(Response response) {

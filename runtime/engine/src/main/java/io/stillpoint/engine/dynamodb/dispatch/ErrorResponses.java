@@ -22,6 +22,9 @@ import io.stillpoint.protocol.error.ThrottledException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.error.TransactionCanceledException;
 import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.protocol.model.TableRef;
+import java.util.List;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,7 +100,7 @@ public final class ErrorResponses {
     return new ServiceException(type, message);
   }
 
-  static Response of(ServiceException failure) {
+  static Response of(ServiceException failure, List<TableRef> tables) {
     ErrorType type = failure.type();
     JsonWriter out = new JsonWriter().object().member("__type", type.wireName());
 
@@ -129,6 +132,16 @@ public final class ErrorResponses {
       }
       out.endArray();
     }
-    return new Response(type.status(), out.endObject().toBytes());
+    return new Response(type.status(), out.endObject().toBytes())
+        .withReason(reason(failure, tables));
+  }
+
+  /** Names the tables, because messages such as "Requested resource not found" do not. */
+  private static String reason(ServiceException failure, List<TableRef> tables) {
+    String type = failure.type().wireName();
+    StringJoiner names = new StringJoiner(", ", " on ", "").setEmptyValue("");
+    tables.stream().map(TableRef::name).distinct().forEach(names::add);
+    String message = Throwables.message(failure).isEmpty() ? "" : ": " + ClientMessages.of(failure);
+    return type.substring(type.indexOf('#') + 1) + names + message;
   }
 }

@@ -35,14 +35,15 @@ final class Xml {
   static Response error(StsException failure, String requestId) {
     StsError error = failure.error;
     return document(
-        error.status,
-        "ErrorResponse",
-        element(
-            "Error",
-            text("Type", error.status < 500 ? "Sender" : "Receiver"),
-            text("Code", error.code),
-            text("Message", Throwables.message(failure))),
-        text("RequestId", requestId));
+            error.status,
+            "ErrorResponse",
+            element(
+                "Error",
+                text("Type", error.status < 500 ? "Sender" : "Receiver"),
+                text("Code", error.code),
+                text("Message", Throwables.message(failure))),
+            text("RequestId", requestId))
+        .withReason(error.code + ": " + Throwables.message(failure));
   }
 
   private static Response document(int status, String root, Xml... children) {
