@@ -485,6 +485,77 @@
         <artifactId>uplot</artifactId>
         <version>${uplot.version}</version>
       </dependency>
+      <!-- CodeMirror and all that it imports, which its own POMs give as ranges. package.json repeats the versions. -->
+      <dependency>
+        <groupId>org.mvnpm.at.codemirror</groupId>
+        <artifactId>commands</artifactId>
+        <version>6.10.3</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.codemirror</groupId>
+        <artifactId>lang-json</artifactId>
+        <version>6.0.2</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.codemirror</groupId>
+        <artifactId>language</artifactId>
+        <version>6.12.3</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.codemirror</groupId>
+        <artifactId>lint</artifactId>
+        <version>6.9.5</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.codemirror</groupId>
+        <artifactId>state</artifactId>
+        <version>6.6.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.codemirror</groupId>
+        <artifactId>view</artifactId>
+        <version>6.41.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.lezer</groupId>
+        <artifactId>common</artifactId>
+        <version>1.5.1</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.lezer</groupId>
+        <artifactId>highlight</artifactId>
+        <version>1.2.3</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.lezer</groupId>
+        <artifactId>json</artifactId>
+        <version>1.0.3</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.lezer</groupId>
+        <artifactId>lr</artifactId>
+        <version>1.4.8</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.marijn</groupId>
+        <artifactId>find-cluster-break</artifactId>
+        <version>1.0.2</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm</groupId>
+        <artifactId>crelt</artifactId>
+        <version>1.0.6</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm</groupId>
+        <artifactId>style-mod</artifactId>
+        <version>4.1.3</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm</groupId>
+        <artifactId>w3c-keyname</artifactId>
+        <version>2.2.8</version>
+      </dependency>
       <dependency>
         <groupId>org.seleniumhq.selenium</groupId>
         <artifactId>selenium-chrome-driver</artifactId>

@@ -1,9 +1,14 @@
-// The dialogs that create a table and change items. An item stays DynamoDB JSON text, so it keeps its digits and types.
+// The dialogs that create a table, and that show and change items.
 
 import { Form, close } from './dialogs.js';
-import * as format from './format.js';
+import { notationSwitch, simplestNotation, whyNotPlain, writeItem } from './item-json.js';
 import { post, resources, showDialog } from './store.js';
 import { Component, button, el, h, loading, notice } from './ui.js';
+
+/**
+ * @import { Item, Notation } from './item-json.js'
+ * @typedef {{account: string, description: any, onChanged: (before: Item | null, after: Item | null) => void}} EditableTable
+ */
 
 const DEFAULT_ACCOUNT = '000000000000';
 const KEY_TYPES = { S: 'String', N: 'Number', B: 'Binary' };
@@ -16,58 +21,87 @@ export const typeOf = (description, name) =>
 const keyOf = (description, valueOf) =>
   Object.fromEntries(description.KeySchema.map(({ AttributeName: name }) => [name, valueOf(name)]));
 
-/** Writes DynamoDB JSON with one attribute per line. Indenting nested values could multiply their size. */
-export const toJson = (item) =>
-  `{\n${Object.entries(item)
-    .map(([name, value]) => format.visible(`  ${JSON.stringify(name)}: ${JSON.stringify(value)}`))
-    .join(',\n')}\n}`;
+const panel = (title, ...content) =>
+  el('fieldset.item', el('h2', { id: 'form-title' }, title), ...content, el('footer', button('Close', close)));
 
-const itemField = (item) => el('label.field', 'Item',
-  el('textarea.json', { name: 'item', defaultValue: toJson(item), rows: 12, required: true, spellcheck: false }),
-  el('span.caption', 'DynamoDB JSON, such as "age": {"N": "42"}. The types are S, N, B, BOOL, NULL, L, M, SS, NS and BS.'));
+/** @extends {Component<{item: Item}, {notation: Notation}>} */
+class ItemText extends Component {
+  state = { notation: simplestNotation(this.props.item) };
 
-/** Returns the text as it was typed. The browser's error names the position of a mistake. */
-function itemText(form) {
-  JSON.parse(form.get('item'));
-  return form.get('item');
+  render({ item }, { notation }) {
+    return [
+      notationSwitch(notation, (chosen) => this.setState({ notation: chosen }), whyNotPlain(item)),
+      el('pre.json', { tabindex: 0 }, writeItem(item, notation)),
+    ];
+  }
 }
 
-/** Sends a change for a `table`, which has its `account`, its `description` and a function to call `onChanged`. */
-async function change({ account, description, onChanged }, action, members) {
-  await post(`items/${action}`, { account, table: description.TableName, ...members });
-  close();
-  onChanged();
-}
-
-export function AddItem({ table }) {
-  const blank = keyOf(table.description, (name) => ({ [typeOf(table.description, name)]: '' }));
-  const submit = (form) => change(table, 'add', { item: itemText(form) });
-  return h(Form, { title: `Add an item to ${table.description.TableName}`, action: 'Add', submit }, itemField(blank));
-}
-
-/** Edits or deletes an item. It reads the item again, because a result may be old or have only some attributes. */
-export class ChangeItem extends Component {
+/**
+ * Shows a placeholder until `load` has returned the dialog's content.
+ * @extends {Component<{title: string, load: (title: string) => Promise<any>}, {content?: any}>}
+ */
+class Deferred extends Component {
   async componentDidMount() {
-    const { table: { account, description }, item } = this.props;
-    const key = keyOf(description, (name) => item[name]);
-    try {
-      const opened = await post('items/open', { account, table: description.TableName, key });
-      this.setState({ basis: { key, version: opened.version }, item: { ...key, ...JSON.parse(opened.item) } });
-    } catch (error) {
-      this.setState({ error: error.message });
-    }
+    const { title, load } = this.props;
+    this.setState({ content: await load(title).catch((error) => panel(title, notice('bad', error.message))) });
   }
 
-  render({ table, deleting }, { basis, item, error }) {
-    const form = deleting
-      ? { title: 'Delete this item?', action: 'Delete', danger: true, submit: () => change(table, 'delete', basis) }
-      : { title: 'Edit item', action: 'Save', submit: (form) => change(table, 'replace', { ...basis, item: itemText(form) }) };
-    return h(Form, { ...form, disabled: !item },
-      error && notice('bad', error),
-      !item && !error && loading(),
-      item && (deleting ? el('pre.json', { tabindex: 0 }, toJson(item)) : itemField(item)));
+  render() {
+    return this.state.content ?? panel(this.props.title, loading());
   }
 }
+
+const showDeferred = (title, load) => showDialog(h(Deferred, { title, load }));
+
+const editor = async (props) => h((await import('./item-editor.js')).ItemEditor, props);
+
+/** @type {(table: EditableTable, action: string, members: object) => Promise<any>} */
+const send = ({ account, description }, action, members) =>
+  post(`items/${action}`, { account, table: description.TableName, ...members });
+
+/**
+ * Reads an item again, because a result may be old or have only some attributes.
+ * @type {(table: EditableTable, result: Item) => Promise<{basis: {key: Item, version: string}, stored: Item}>}
+ */
+async function reread(table, result) {
+  const key = keyOf(table.description, (name) => result[name]);
+  const { version, item } = await send(table, 'open', { key });
+  return { basis: { key, version }, stored: { ...key, ...JSON.parse(item) } };
+}
+
+/** @type {(table: EditableTable, before: Item | null, sent: Item | null) => Promise<void>} */
+async function finish(table, before, sent) {
+  // The server respells numbers such as 1.50. The write has succeeded even if this read fails.
+  const after = sent && await reread(table, sent).then(({ stored }) => stored, () => sent);
+  close();
+  table.onChanged(before, after);
+}
+
+/** @type {(item: Item, number: number) => void} */
+export const showItem = (item, number) => showDialog(panel(`Item ${number}`, h(ItemText, { item })));
+
+/** @param {EditableTable} table */
+export function showAdd(table) {
+  const { description } = table;
+  const initial = keyOf(description, (name) => ({ S: { S: '' }, N: { N: '0' }, B: { B: '' } })[typeOf(description, name)]);
+  const save = (item) => send(table, 'add', { item: JSON.stringify(item) }).then(() => finish(table, null, item));
+  showDeferred(`Add an item to ${description.TableName}`,
+    (title) => editor({ title, action: 'Add', initial, target: { description }, save }));
+}
+
+/** @type {(table: EditableTable, result: Item) => void} */
+export const showEdit = (table, result) => showDeferred('Edit item', async (title) => {
+  const { basis, stored } = await reread(table, result);
+  const save = (item) => send(table, 'replace', { ...basis, item: JSON.stringify(item) }).then(() => finish(table, result, item));
+  return editor({ title, action: 'Save', initial: stored, target: { description: table.description, stored }, save });
+});
+
+/** @type {(table: EditableTable, result: Item) => void} */
+export const showDelete = (table, result) => showDeferred('Delete this item?', async (title) => {
+  const { basis, stored } = await reread(table, result);
+  const submit = () => send(table, 'delete', basis).then(() => finish(table, result, null));
+  return h(Form, { title, action: 'Delete', danger: true, submit }, h(ItemText, { item: stored }));
+});
 
 async function createTable(form) {
   const keys = ['HASH', 'RANGE'].filter((role) => form.get(role) !== '');

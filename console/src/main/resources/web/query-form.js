@@ -1,8 +1,17 @@
 // Queries a table or an index by its keys. The form becomes a PartiQL statement with parameters.
 
 import { typeOf } from './item-dialogs.js';
-import { Component, el } from './ui.js';
+import { el } from './ui.js';
 
+/**
+ * @typedef {{operator: string, value: string, upper: string}} Comparison
+ * @typedef {{index: string, comparisons: Record<number, Comparison>, descending: boolean}} KeyFields
+ */
+
+/** @type {KeyFields} */
+export const NO_KEYS = { index: '', comparisons: {}, descending: false };
+
+const ANY_VALUE = { operator: '=', value: '', upper: '' };
 const OPERATORS = ['=', '<', '<=', '>', '>=', 'between', 'begins with'];
 
 const quoted = (name) => `"${name.replaceAll('"', '""')}"`;
@@ -13,55 +22,58 @@ function condition(name, operator) {
   return `${quoted(name)} ${operator === 'between' ? 'BETWEEN ? AND ?' : `${operator} ?`}`;
 }
 
-export class QueryForm extends Component {
-  state = { index: '', operators: {}, descending: false };
+/**
+ * @param {object} props
+ * @param {any} props.description
+ * @param {KeyFields} props.fields
+ * @param {(fields: KeyFields) => void} props.onChange
+ * @param {(query: {statement: string, parameters: object[]}) => void} props.run
+ */
+export function QueryForm({ description, fields, onChange, run }) {
+  const { index, comparisons, descending } = fields;
+  const keys = (indexesOf(description).find((each) => each.IndexName === index) ?? description).KeySchema;
+  const sortKey = keys.find((key) => key.KeyType === 'RANGE');
 
-  keys() {
-    const { description } = this.props;
-    return (indexesOf(description).find((each) => each.IndexName === this.state.index) ?? description).KeySchema;
-  }
-
-  submit(event) {
+  function submit(event) {
     event.preventDefault();
-    const { description, run } = this.props;
-    const { index, operators } = this.state;
-    const form = new FormData(event.target);
-    const given = this.keys()
-      .map(({ AttributeName: name }, place) => ({ name, operator: operators[place] ?? '=', values: form.getAll(`key${place}`) }))
-      .filter(({ values }) => values.some((value) => value !== ''));
-    const sortKey = this.keys().find((key) => key.KeyType === 'RANGE');
+    const given = keys.map((key, place) => ({ name: key.AttributeName, ...comparisons[place] })).filter(({ value }) => value);
     const statement = [
       `SELECT * FROM ${[description.TableName, index].filter(Boolean).map(quoted).join('.')}`,
       given.length > 0 && `WHERE ${given.map(({ name, operator }) => condition(name, operator)).join(' AND ')}`,
-      form.has('descending') && `ORDER BY ${quoted(sortKey.AttributeName)} DESC`,
+      descending && `ORDER BY ${quoted(sortKey.AttributeName)} DESC`,
     ].filter(Boolean).join(' ');
-    const parameters = given.flatMap(({ name, values }) => values.map((value) => ({ [typeOf(description, name)]: value })));
+    const parameters = given.flatMap(({ name, operator, value, upper }) =>
+      (operator === 'between' ? [value, upper] : [value]).map((each) => ({ [typeOf(description, name)]: each })));
     run({ statement, parameters });
   }
 
-  keyFields({ AttributeName: name, KeyType: role }, place) {
-    const { index, operators, descending } = this.state;
-    const placeholder = { S: 'Any string', N: 'Any number', B: 'Any binary, in Base64' }[typeOf(this.props.description, name)];
-    const required = role === 'HASH' ? descending : operators[place] === 'between';
-    const value = (label) =>
-      el('label.field', label, el('input', { name: `key${place}`, placeholder, required, autocomplete: 'off' }));
-    const choose = (event) => this.setState({ operators: { ...operators, [place]: event.target.value } });
-    return el('.key', { key: `${index}/${place}` },
-      role === 'RANGE' && el('label.field', name, el('select', { name: `operator${place}`, onChange: choose },
-        OPERATORS.map((operator) => el('option', operator)))),
-      value(role === 'RANGE' ? 'Value' : name),
-      operators[place] === 'between' && value('and'));
+  function keyFields({ AttributeName: name, KeyType: role }, place) {
+    const comparison = comparisons[place] ?? ANY_VALUE;
+    const between = comparison.operator === 'between';
+    const set = (part) => (event) =>
+      onChange({ ...fields, comparisons: { ...comparisons, [place]: { ...comparison, [part]: event.target.value } } });
+    const input = (label, part) => el('label.field', label, el('input', {
+      name: `key${place}`,
+      value: comparison[part],
+      placeholder: { S: 'Any string', N: 'Any number', B: 'Any binary, in Base64' }[typeOf(description, name)],
+      required: role === 'HASH' ? descending : between,
+      autocomplete: 'off',
+      onInput: set(part),
+    }));
+    return el('.key',
+      role === 'RANGE' && el('label.field', name,
+        el('select', { name: `operator${place}`, value: comparison.operator, onChange: set('operator') },
+          OPERATORS.map((operator) => el('option', operator)))),
+      input(role === 'RANGE' ? 'Value' : name, 'value'),
+      between && input('and', 'upper'));
   }
 
-  render({ description, busy }, { index, descending }) {
-    const order = (event) => this.setState({ descending: event.target.checked });
-    const choose = (event) => this.setState({ index: event.target.value, operators: {}, descending: false });
-    return el('form.keys', { onSubmit: (event) => this.submit(event) },
-      el('label.field', 'Index', el('select', { name: 'index', value: index, onChange: choose },
-        el('option', { value: '' }, 'None'), indexesOf(description).map((each) => el('option', each.IndexName)))),
-      this.keys().map((key, place) => this.keyFields(key, place)),
-      this.keys().some((key) => key.KeyType === 'RANGE')
-        && el('label.check', el('input', { type: 'checkbox', name: 'descending', checked: descending, onChange: order }), 'Descending'),
-      el('button.primary', { 'aria-disabled': busy }, 'Query'));
-  }
+  const order = (event) => onChange({ ...fields, descending: event.target.checked });
+  const choose = (event) => onChange({ ...NO_KEYS, index: event.target.value });
+  return el('form.keys', { onSubmit: submit },
+    el('label.field', 'Index', el('select', { name: 'index', value: index, onChange: choose },
+      el('option', { value: '' }, 'None'), indexesOf(description).map((each) => el('option', each.IndexName)))),
+    keys.map(keyFields),
+    sortKey && el('label.check', el('input', { type: 'checkbox', name: 'descending', checked: descending, onChange: order }), 'Descending'),
+    el('button.primary', 'Query'));
 }

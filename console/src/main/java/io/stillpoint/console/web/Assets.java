@@ -1,5 +1,7 @@
 package io.stillpoint.console.web;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
@@ -18,6 +20,10 @@ final class Assets {
       Map.of(
           "html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
 
+  /** Matches the end of an import from an npm package, such as {@code @codemirror/view}. */
+  private static final Pattern PACKAGE_IMPORT =
+      Pattern.compile(" from '@?(\\w[\\w/-]*)';$", Pattern.MULTILINE);
+
   private Assets() {}
 
   static void send(WebExchange exchange) throws IOException {
@@ -27,8 +33,19 @@ final class Assets {
     }
     try (InputStream content =
         open((path.group(1) == null ? "/web/" : webJarFolder(path.group(1))) + path.group(2))) {
-      exchange.send(200, TYPES.get(path.group(3)) + "; charset=utf-8", content.readAllBytes());
+      String text = resolveImports(new String(content.readAllBytes(), UTF_8));
+      exchange.send(200, TYPES.get(path.group(3)) + "; charset=utf-8", text.getBytes(UTF_8));
     }
+  }
+
+  /**
+   * Points imports of npm packages at the files that {@code bnd.bnd} copies. An import map would do
+   * the same, but is an inline script, which the content security policy forbids.
+   */
+  private static String resolveImports(String text) {
+    return PACKAGE_IMPORT
+        .matcher(text)
+        .replaceAll(found -> " from './npm." + found.group(1).replace('/', '-') + ".js';");
   }
 
   private static String webJarFolder(String library) throws IOException {
