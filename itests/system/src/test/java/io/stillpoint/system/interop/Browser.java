@@ -115,6 +115,17 @@ final class Browser implements AutoCloseable {
     new Actions(driver).sendKeys(keys).perform();
   }
 
+  /** Sends keys while a modifier is held. */
+  void chord(Keys modifier, CharSequence keys) {
+    new Actions(driver).keyDown(modifier).sendKeys(keys).keyUp(modifier).perform();
+  }
+
+  /** Replaces all text of whatever has the focus, as pasting would. */
+  void replaceText(String text) {
+    chord(Keys.CONTROL, "a");
+    driver.executeCdpCommand("Input.insertText", Map.of("text", text));
+  }
+
   void awaitFocus(String label) throws Exception {
     await("'" + label + "' has the focus", () -> label.equals(run(FOCUSED)));
   }

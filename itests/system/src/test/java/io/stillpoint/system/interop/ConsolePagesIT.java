@@ -287,7 +287,6 @@ class ConsolePagesIT {
 
     visit(ORDERS, "Explore items");
     browser.press("Explore items");
-    browser.press("Run");
     browser.awaitText("order-100 .*Items 1 to 50");
     browser.screenshots("items");
     browser.press("Next");
@@ -308,16 +307,16 @@ class ConsolePagesIT {
     }
     browser.screenshots("items-hostile");
     browser.press("JSON");
-    browser.awaitText("\"constructor\": \\{\"N\":\"" + DIGITS + "\"}");
+    browser.awaitText("\"constructor\": \\{\"N\": \"" + DIGITS + "\"}");
     assertTrue(browser.text().length() < 20_000);
     browser.screenshots("items-json");
-    browser.press("Open item 2");
+    browser.click("Open item 2");
     browser.awaitText("<b>the-end");
     browser.screenshots("item");
     assertEquals(
         0L, browser.run("return document.querySelectorAll('b, body script, [onerror]').length"));
     browser.press("Close");
-    browser.press("Open item 3");
+    browser.keys(Keys.DOWN, Keys.ENTER);
     browser.awaitText("AAEC");
     browser.keys(Keys.ESCAPE);
 

@@ -23,7 +23,7 @@ import org.openqa.selenium.Keys;
 class LambdaExampleIT {
   private static final Path EXAMPLES = Path.of(System.getProperty("stillpoint.root"), "examples");
   private static final String TALLINN =
-      "{\"country\":{\"S\":\"EE\"},\"place\":{\"S\":\"Tallinn#59.43696#24.75353\"},\"name\":{\"S\":\"Reval\"}}";
+      "{\"country\":\"EE\",\"place\":\"Tallinn#59.43696#24.75353\",\"name\":\"Reval\"}";
 
   @TempDir Path folder;
 
@@ -48,9 +48,9 @@ class LambdaExampleIT {
       browser.awaitText("59.43696 .*Items 1 to 1 ");
       browser.screenshots("items-query");
       browser.press("Edit item 1");
-      browser.awaitElement("[name=item]");
+      browser.awaitElement(".editor:focus-within");
       browser.screenshots("item-edit");
-      browser.type("[name=item]", TALLINN);
+      browser.replaceText(TALLINN);
       browser.press("Save");
       browser.awaitText("Reval .*Items 1 to 1 ");
       Workloads.await(
@@ -70,15 +70,17 @@ class LambdaExampleIT {
     browser.type("[name=name]", "Notes");
     browser.screenshots("table-create");
     browser.type("[name=HASH]", "id" + Keys.ENTER);
-    browser.awaitText("Add item.*No statement has run");
+    browser.awaitText("Add item.*No item matches");
     browser.press("Add item");
-    browser.type("[name=item]", "{\"id\":{\"S\":\"first\"}}");
+    browser.awaitElement(".editor:focus-within");
+    browser.keys("first");
     browser.press("Add");
     browser.awaitText("first .*Items 1 to 1 ");
     browser.press("Delete item 1");
     browser.awaitElement("dialog pre");
     browser.run("document.querySelector('dialog .danger').click()");
     browser.awaitText("No item matches");
+    browser.awaitFocus("Add item");
   }
 
   private Process startEmulator(int port) throws Exception {
