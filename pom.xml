@@ -485,7 +485,7 @@
         <artifactId>uplot</artifactId>
         <version>${uplot.version}</version>
       </dependency>
-      <!-- CodeMirror and all that it imports, which its own POMs give as ranges. package.json repeats the versions. -->
+      <!-- CodeMirror and all that it imports, which its own POMs give as ranges. itests/scripts has the same versions. -->
       <dependency>
         <groupId>org.mvnpm.at.codemirror</groupId>
         <artifactId>commands</artifactId>

@@ -6,7 +6,7 @@ import { post, resources, showDialog } from './store.js';
 import { Component, button, el, h, loading, notice } from './ui.js';
 
 /**
- * @import { Item, Notation } from './item-json.js'
+ * @import { Item } from './item-json.js'
  * @typedef {{account: string, description: any, onChanged: (before: Item | null, after: Item | null) => void}} EditableTable
  */
 
@@ -24,7 +24,7 @@ const keyOf = (description, valueOf) =>
 const panel = (title, ...content) =>
   el('fieldset.item', el('h2', { id: 'form-title' }, title), ...content, el('footer', button('Close', close)));
 
-/** @extends {Component<{item: Item}, {notation: Notation}>} */
+/** Shows an `item` in either notation. */
 class ItemText extends Component {
   state = { notation: simplestNotation(this.props.item) };
 
@@ -36,10 +36,7 @@ class ItemText extends Component {
   }
 }
 
-/**
- * Shows a placeholder until `load` has returned the dialog's content.
- * @extends {Component<{title: string, load: (title: string) => Promise<any>}, {content?: any}>}
- */
+/** Shows a placeholder until `load` has returned the dialog's content. */
 class Deferred extends Component {
   async componentDidMount() {
     const { title, load } = this.props;
@@ -131,4 +128,4 @@ function CreateTable() {
     el('label.check', el('input', { type: 'checkbox', name: 'stream' }), 'With a stream of new and old images'));
 }
 
-export const createTableButton = () => mayEdit() && button('Create table', () => showDialog(h(CreateTable)));
+export const createTableButton = () => mayEdit() && button('Create table', () => showDialog(h(CreateTable, null)));

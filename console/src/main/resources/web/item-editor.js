@@ -1,7 +1,7 @@
 // The form that edits an item. It is loaded on first use, and CodeMirror with it.
 
 import { Form } from './dialogs.js';
-import { TYPED, notationSwitch, simplestNotation, whyNotPlain, writeItem } from './item-json.js';
+import { PLAIN, TYPED, notationSwitch, simplestNotation, whyNotPlain, writeItem } from './item-json.js';
 import { parseItem } from './item-parser.js';
 import { JsonEditor } from './json-editor.js';
 import { Component, el, h } from './ui.js';
@@ -69,16 +69,17 @@ export class ItemEditor extends Component {
   /** @param {Notation} notation */
   convert(notation) {
     if (notation === this.state.notation) return;
-    const current = this.validate();
-    // The text may have been pasted in the other notation. No text has valid keys in both.
-    const pasted = parseItem(this.editor.text(), notation, this.props.target);
-    const item = pasted.problem?.severity === 'error' ? current.item : pasted.item;
-    if (!item) {
-      this.editor.focusAt(current.problem?.from ?? 0);
-    } else if (notation === TYPED || !whyNotPlain(item)) {
-      this.editor.load(writeItem(item, notation));
+    const { target } = this.props;
+    const { item, problem } = this.validate();
+    const show = (text) => {
+      this.editor.load(text);
       this.setState({ notation, finding: undefined });
-    }
+    };
+    // A key is never a map, so the key tells whether the text was pasted in the other notation.
+    const key = parseItem(this.editor.text(), PLAIN, target).item?.[target.description.KeySchema[0].AttributeName];
+    if (key && notation === (key.M ? TYPED : PLAIN)) show(this.editor.text());
+    else if (!item) this.editor.focusAt(problem?.from ?? 0);
+    else if (notation === TYPED || !whyNotPlain(item)) show(writeItem(item, notation));
   }
 
   async save() {

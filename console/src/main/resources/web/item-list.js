@@ -7,6 +7,7 @@ import { Component, button, el, notice } from './ui.js';
 
 /**
  * @import { Item, Value } from './item-json.js'
+ * @typedef {{current: number}} State
  * @typedef {object} Props
  * @property {Item[]} items
  * @property {number} first the number of the first item
@@ -60,7 +61,7 @@ function cell(value) {
 
 /**
  * The Tab key stops only at the buttons of the current item, and the arrow keys choose another.
- * @extends {Component<Props, {current: number}>}
+ * @extends {Component<Props, State>}
  */
 export class ItemList extends Component {
   state = { current: 0 };

@@ -50,7 +50,7 @@ function children(node) {
   return found;
 }
 
-/** @type {(node: SyntaxNode, shape: keyof SHAPES) => SyntaxNode} */
+/** @type {(node: SyntaxNode, shape: keyof typeof SHAPES) => SyntaxNode} */
 function expect(node, shape) {
   check(node.name === shape, node, `Expected ${SHAPES[shape]}.`);
   return node;

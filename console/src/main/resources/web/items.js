@@ -12,6 +12,7 @@ import { Component, card, chip, el, empty, h, withData } from './ui.js';
  * @import { Display, Query } from './item-results.js'
  * @import { KeyFields } from './query-form.js'
  * @typedef {{account: string, name: string}} Table
+ * @typedef {{tables: Table[], initial: Table}} Props
  * @typedef {Table & Display & {statement: string, fields: KeyFields, query: Query}} Visit What Back restores.
  */
 
@@ -21,7 +22,7 @@ function browse({ account, name }, view = 'Table') {
   return { account, name, statement, fields: NO_KEYS, query: { account, statement }, page: 0, view };
 }
 
-/** @extends {Component<{tables: Table[], initial: Table}, Visit>} */
+/** @extends {Component<Props, Visit>} */
 class Explorer extends Component {
   hash = location.hash;
 
