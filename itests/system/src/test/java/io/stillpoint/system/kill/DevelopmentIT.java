@@ -171,6 +171,47 @@ class DevelopmentIT {
     }
   }
 
+  @Test
+  @Tag("DEV-7")
+  void appliesTemplateWithItemsOfSeveralFiles(@TempDir Path project) throws Exception {
+    Path template = project.resolve("my template.yaml");
+    Files.writeString(
+        template,
+        """
+        Resources:
+          Key: {Type: "AWS::KMS::Key"}
+          Users:
+            Type: AWS::DynamoDB::Table
+            Properties:
+              BillingMode: PAY_PER_REQUEST
+              AttributeDefinitions: [{AttributeName: id, AttributeType: N}]
+              KeySchema: [{AttributeName: id, KeyType: HASH}]
+              StreamSpecification: {StreamViewType: KEYS_ONLY}
+              TimeToLiveSpecification: {AttributeName: expires, Enabled: "true"}
+              PointInTimeRecoverySpecification: {PointInTimeRecoveryEnabled: true}
+              SSESpecification: {SSEEnabled: true, SSEType: KMS, KMSMasterKeyId: !Ref Key}
+        """);
+    Files.writeString(
+        seed.resolve("batch.json"),
+        json(
+            "{'Users':[{'PutRequest':{'Item':{'id':{'N':'1'}}}}],'Orders':[{'PutRequest':{'Item':{'id':'a','n':2}}}]}"));
+    try (ServerProcess server =
+            ServerProcess.startWith("--dev", "--seed=" + template, "--seed=" + seed);
+        DynamoDbClient sdk = Workloads.connect(server)) {
+      assertEquals("12", server.awaitOutput("line (\\d+): skipped KMSMasterKeyId"));
+      assertEquals("1", onlyItem(sdk, "Users").get("id").n());
+      assertEquals("2", onlyItem(sdk, "Orders").get("n").n());
+      assertContains("KEYS_ONLY", sdk.describeTable(table -> table.tableName("Users")).toString());
+      assertContains(
+          "ENABLED, AttributeName=expires",
+          sdk.describeTimeToLive(table -> table.tableName("Users")).toString());
+      assertContains(
+          "PointInTimeRecoveryStatus=ENABLED",
+          sdk.describeContinuousBackups(table -> table.tableName("Users")).toString());
+      server.stop();
+    }
+  }
+
   private Map<String, Object> edit(String item) throws Exception {
     return Map.of(
         "key", KEY, "item", item, "version", post("items/open", Map.of("key", KEY)).get("version"));

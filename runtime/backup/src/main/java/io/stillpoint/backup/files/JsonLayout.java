@@ -29,7 +29,7 @@ public enum JsonLayout {
   // These match JSON Pointers (RFC 6901).
   private static final Pattern DEFINITION =
       Pattern.compile(
-          "/AWSTemplateFormatVersion|(/0)?(/Table|/TableDescription)?/(KeySchema|AttributeDefinitions)");
+          "/AWSTemplateFormatVersion|(/0)?(/Table|/TableDescription|/Properties)?/(KeySchema|AttributeDefinitions)");
   private static final Pattern RESOURCE_TYPE = Pattern.compile("/Resources/[^/]+/Type");
   private static final Pattern REQUEST =
       Pattern.compile("(/RequestItems)?/[^/]{3,}/0/(Put|Delete)Request");

@@ -46,7 +46,12 @@ public record DefinitionReader(String region, Consumer<String> notes) {
   }
 
   private List<Definition> tables(String fileName, Node document) {
-    if (document.has("Resources")) {
+    String id = fileName.replaceFirst("(\\.table)?\\.\\w+$", "");
+    if (document.has("Type") && document.has("Properties")) {
+      // One resource, copied out of its template.
+      Node empty = new Node.Absent(document.place());
+      return tables(fileName, empty.with("Resources", empty.with(id, document)));
+    } else if (document.has("Resources")) {
       List<Definition> tables = new Template(document, region, notes).tables();
       if (tables.isEmpty()) {
         notes.accept(document.place().skipped("the template", "it creates no table"));
@@ -74,7 +79,6 @@ public record DefinitionReader(String region, Consumer<String> notes) {
                   "the document", "it has neither a template's Resources nor a table's KeySchema"));
       return List.of();
     }
-    String id = fileName.replaceFirst("(\\.table)?\\.\\w+$", "");
     return tables.stream().map(table -> new TableProperties(notes).read(id, table)).toList();
   }
 

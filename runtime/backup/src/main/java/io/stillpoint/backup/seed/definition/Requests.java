@@ -65,6 +65,8 @@ record Requests(Consumer<String> notes) {
               "GlobalTableSourceArn",
               "GlobalTableSettingsReplicationMode",
               "MultiRegionConsistency",
+              "TableType",
+              "DisassociationProtectionEnabled",
               "ReplicaStreamSpecification" ->
               ONE_REGION;
           case "ContributorInsightsSpecification",
