@@ -75,7 +75,7 @@ final class ChildServer {
         if (words[0].equals("reset")) {
           reset();
         } else if (words.length > 1) {
-          seeds.load(Development.decodeSeed(words[1]));
+          seeds.load(Development.decodeSeed(words[1])).forEach(System.err::println);
         }
         System.out.println(DONE + address);
       }

@@ -27,6 +27,16 @@ class EnvironmentOptionsTest {
   }
 
   @Test
+  @Tag("DEV-7")
+  void repeatedSeedReplacesItsVariable() throws Exception {
+    assertEquals(
+        "[pom.xml, src]",
+        EnvironmentOptions.parse(Map.of("STILLPOINT_SEED", "."), "--seed=pom.xml", "--seed=src")
+            .seed()
+            .toString());
+  }
+
+  @Test
   void clientsUseOnlyTheDataFolder() throws Exception {
     for (String command : List.of("stop", "shell", "key:list")) {
       assertEquals(

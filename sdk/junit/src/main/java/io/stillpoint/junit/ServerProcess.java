@@ -141,15 +141,19 @@ final class ServerProcess implements AutoCloseable {
   private URI awaitAnswer() throws IOException, InterruptedException {
     long start = System.nanoTime();
     StringBuilder output = new StringBuilder();
+    StringBuilder messages = new StringBuilder();
     while (true) {
       boolean exited = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
       Matcher answer = ANSWER.matcher(output.append(available(process.getInputStream())));
+      // The notes about a seed could fill the pipe, and block the server.
+      messages.append(available(process.getErrorStream()));
       if (answer.find()) {
+        System.err.print(messages);
         return URI.create(answer.group(1));
       }
       if (exited || System.nanoTime() - start > TIMEOUT.toNanos()) {
         String what = exited ? "has exited" : "is still not ready";
-        throw new IOException("the server " + what + ": " + available(process.getErrorStream()));
+        throw new IOException("the server " + what + ": " + messages);
       }
     }
   }

@@ -140,6 +140,7 @@ class SeedTest {
           """
           KinesisStreamSpecification: {StreamArn: !GetAtt S.Arn} | KinesisStreamSpecification
           StreamSpecification: {ResourcePolicy: !Ref Open}       | ResourcePolicy
+          StreamSpecification: {Tags: [{Key: a, Value: b}]}      | Tags
           ProvisionedThroughput: {ReadCapacityUnits: !Ref Open}  | ProvisionedThroughput
           Tags: [{Key: owner, Value: !Ref Open}]                 | the tag 'owner'
           """)

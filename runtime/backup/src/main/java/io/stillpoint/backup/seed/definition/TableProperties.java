@@ -105,7 +105,8 @@ record TableProperties(Consumer<String> notes) {
 
   private Node stream(Node stream) {
     Node enabled = stream.get("StreamEnabled").or(Boolean.toString(stream.has("StreamViewType")));
-    Node explicit = stream.with("StreamEnabled", enabled);
+    Node explicit =
+        skip(stream, "Tags", "a seed does not tag streams").with("StreamEnabled", enabled);
     return enabled.flag() ? explicit : skip(explicit, "StreamViewType", "the stream is off");
   }
 

@@ -45,7 +45,9 @@ final class Template {
               } else if (hasType(
                   resource, "AWS::CloudFormation::Stack", "AWS::Serverless::Application")) {
                 skip(
-                    id, resource, "a nested stack is read only if its template is in the seed too");
+                    id,
+                    resource,
+                    "a nested stack's template is read separately, if it is in the seed");
               } else if (isTable(resource) && isEnabled(id, resource)) {
                 tables.add(new TableProperties(notes).read(id, properties(id, resource)));
               }
