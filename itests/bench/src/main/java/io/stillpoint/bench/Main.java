@@ -55,6 +55,7 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("lease", LeaseBenchmark::run);
     benchmarks.put("start", StartupBenchmark::runServer);
     benchmarks.put("junit", ExtensionBenchmark::run);
+    benchmarks.put("reset", ResetBenchmark::run);
     benchmarks.put("trigger", report -> new TriggerBenchmark(report).runBusy());
     benchmarks.put("postgres-trigger-idle", report -> new TriggerBenchmark(report).runIdle());
     benchmarks.put("shell", StartupBenchmark::runShell);

@@ -5,6 +5,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The servers under comparison, each unmodified and, unless noted, with on-disk storage. */
@@ -24,7 +25,13 @@ public enum ServerKind {
   DEVELOPMENT("development") {
     @Override
     List<String> command(Path build, Path folder, int port) {
-      return List.of(launcherScript(build), "--dev", "--port", Integer.toString(port));
+      List<String> command =
+          new ArrayList<>(
+              List.of(launcherScript(build), "--dev", "--port", Integer.toString(port)));
+      if (Files.exists(seedFolder(folder))) {
+        command.add("--seed=" + seedFolder(folder));
+      }
+      return command;
     }
   },
   DYNOXIDE("dynoxide") {
@@ -48,6 +55,11 @@ public enum ServerKind {
   /** Returns Stillpoint's data folder within a server's working folder. */
   public static Path dataFolder(Path folder) {
     return folder.resolve("data");
+  }
+
+  /** Returns where {@link #DEVELOPMENT} looks for a seed within its working folder. */
+  public static Path seedFolder(Path folder) {
+    return folder.resolve("seed");
   }
 
   /** Resolves a path against the bundle directory of the built distribution. */

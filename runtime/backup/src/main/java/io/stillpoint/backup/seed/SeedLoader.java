@@ -105,13 +105,15 @@ record SeedLoader(FeatureHost host, TableOperations tables, BackupService servic
   }
 
   private static void fill(TableData target, ItemSource source) {
-    TableSink sink = new TableSink(target, source.repeatsKeys());
+    TableSink sink = new TableSink(target, /* overwrites= */ false);
     try (SourceCursor cursor = new SourceCursor(source, SourceCursor.Checkpoint.START)) {
       ItemRange items = new ItemRange(cursor, target.copy().definition().key(), Range.Overlap.NONE);
       for (var batch = items.read(sink.sizer().size());
           batch != null;
           batch = items.read(sink.sizer().size())) {
         sink.write(batch.space(), batch.entries());
+        // Only a later batch can repeat a key that the table has.
+        sink = new TableSink(target, source.repeatsKeys());
       }
     } finally {
       source.close();

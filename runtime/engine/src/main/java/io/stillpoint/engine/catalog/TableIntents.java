@@ -66,6 +66,14 @@ public final class TableIntents {
     }
   }
 
+  /** Returns whether an intent is unfinished, without the cost of decoding all that are. */
+  public boolean isActive(TableIntent intent, Deadline deadline) {
+    try (Lease<CoordinationStore> lease = metadata.lease()) {
+      return lease.call(store -> store.intents().active(deadline)).stream()
+          .anyMatch(other -> other.key().equals(intent.key()));
+    }
+  }
+
   /** Returns whether a table has an unfinished creation, update or deletion. */
   public boolean isActive(TableId table, Deadline deadline) {
     return active(deadline).stream().anyMatch(intent -> intent.table().equals(table));

@@ -160,7 +160,7 @@ final class IntentTracker {
   }
 
   boolean isActive(TableIntent intent, Deadline deadline) {
-    return active(deadline).stream().anyMatch(other -> other.key().equals(intent.key()));
+    return intents.isActive(intent, deadline);
   }
 
   /** Returns the active intents, and discards what it knows about completed ones. */

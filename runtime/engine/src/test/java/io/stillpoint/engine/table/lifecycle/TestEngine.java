@@ -99,15 +99,7 @@ public final class TestEngine implements AutoCloseable {
                 takeoverDelay),
             lease);
     SettingsSource settings = new SettingsSource(SETTINGS);
-    operations =
-        new TableOperations(
-            backends,
-            deployment.metadata,
-            registry,
-            deployment.placementRules,
-            tables,
-            control,
-            settings);
+    operations = operationsWith(settings);
     host =
         new FeatureHost(
             backends,
@@ -189,6 +181,17 @@ public final class TestEngine implements AutoCloseable {
     properties.put(BackendProperties.DURABLE, true);
     properties.put(BackendProperties.CONTROL_PLANE_DELAY, 20L);
     return properties;
+  }
+
+  TableOperations operationsWith(SettingsSource settings) {
+    return new TableOperations(
+        backends,
+        deployment.metadata,
+        registry,
+        deployment.placementRules,
+        tables,
+        control,
+        settings);
   }
 
   /** Returns the operator's view of the poller, on a server without snapshots. */
