@@ -51,7 +51,11 @@ class DevelopmentIT {
   @Test
   void leavesNoPartialTableAndKeepsExistingOnes() throws Exception {
     String[] options = {"-dbPath", data.toString(), "-sharedDb", "--seed", seed.toString()};
-    Files.writeString(seed.resolve("Users.table.json"), TABLE);
+    String settings =
+        json(
+            "{'TimeToLiveSpecification':{'Enabled':true,'AttributeName':'expires'},'PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':true},");
+    Files.writeString(seed.resolve("Users.table.json"), settings + TABLE.substring(1));
+    Files.writeString(seed.resolve("Empty.table.json"), settings + TABLE.substring(1));
     Files.writeString(seed.resolve("Users.csv"), "id,name\nstale,Ada\n,Bob\n");
     assertContains(
         "Users.csv, line 3",
@@ -62,6 +66,25 @@ class DevelopmentIT {
     try (ServerProcess server = ServerProcess.startWith(options);
         DynamoDbClient sdk = Workloads.connect(server)) {
       assertEquals("b", onlyItem(sdk, "Users").get("id").s());
+      for (String name : List.of("Users", "Empty")) {
+        assertContains(
+            "=ENABLED", sdk.describeTimeToLive(table -> table.tableName(name)).toString());
+        await(
+            "the archive",
+            () ->
+                sdk.describeContinuousBackups(table -> table.tableName(name))
+                    .toString()
+                    .contains("LatestRestorable"));
+      }
+      HttpRequest reset =
+          HttpRequest.newBuilder(server.endpoint())
+              .headers(
+                  "Content-Type", "application/x-amz-json-1.0", "X-Amz-Target", "Stillpoint.Reset")
+              .POST(HttpRequest.BodyPublishers.ofString("{}"))
+              .build();
+      assertContains(
+          "UnknownOperation",
+          HttpClient.newHttpClient().send(reset, HttpResponse.BodyHandlers.ofString()).body());
       assertContains("--dev", server.shell("dev:reset"));
       signIn(
           server, AdminClient.parse(server.command("console:token --json")).get("token").asText());
