@@ -62,6 +62,9 @@ class DevelopmentIT {
         assertThrows(AssertionError.class, () -> ServerProcess.startWith(options)).getMessage());
 
     Files.writeString(seed.resolve("Users.csv"), "id,name\nb,Bob\n");
+    try (ServerProcess first = ServerProcess.startWith(options)) {
+      first.stop();
+    }
     Files.writeString(seed.resolve("Orders.json"), "[]");
     try (ServerProcess server = ServerProcess.startWith(options);
         DynamoDbClient sdk = Workloads.connect(server)) {

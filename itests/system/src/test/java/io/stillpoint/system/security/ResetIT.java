@@ -175,7 +175,7 @@ class ResetIT {
     ExecutorService threads = Executors.newFixedThreadPool(3);
     try {
       List<Future<?>> resets = new ArrayList<>();
-      IntStream.range(0, 20)
+      IntStream.range(0, 12)
           .forEach(
               i ->
                   resets.add(

@@ -65,7 +65,7 @@ record SeedLoader(FeatureHost host, TableOperations tables, BackupService servic
             table.billingMode(),
             table.throughput(),
             table.tableClass(),
-            /* deletionProtection= */ false)
+            /* newDeletionProtection= */ false)
         .with(ChangeLogSettings.SETTING, null);
   }
 

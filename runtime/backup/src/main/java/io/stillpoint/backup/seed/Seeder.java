@@ -47,10 +47,13 @@ import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Implements {@link Seeds}. Loads and resets take turns. */
 @Component(service = {Seeds.class, Seeder.class})
 public final class Seeder implements Seeds {
+  private static final Logger LOG = LoggerFactory.getLogger(Seeder.class);
   private static final Retry WHILE_BUSY =
       Retry.on(RuntimeException.class, Seeder::isBusy)
           .withBackoff(new Backoff(Duration.ofMillis(5), Duration.ofMillis(200)));
@@ -269,8 +272,11 @@ public final class Seeder implements Seeds {
             return replaceAll(accounts, seed);
           } catch (StorageException | ServiceException | FeatureException | AdminException e) {
             String problem = "The reset has stopped halfway. Repeat it.";
+            LOG.warn("A reset has stopped halfway: {}", e.getMessage());
             throw new ServiceException(
-                ErrorType.INTERNAL_SERVER_ERROR, problem + " Cause: " + e.getMessage(), problem);
+                ErrorType.INTERNAL_SERVER_ERROR,
+                problem + " Cause: " + e.getMessage(),
+                problem + " The server's log has the cause.");
           }
         });
   }
