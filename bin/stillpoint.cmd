@@ -10,7 +10,7 @@ if not exist "%sp_lib%\stillpoint-launcher.jar" goto not_built
 
 set "sp_java="
 for %%j in (java.exe) do set "sp_java=%%~$PATH:j"
-if defined JAVA_HOME set "sp_java=%JAVA_HOME:"=%\bin\java.exe"
+if defined JAVA_HOME set "sp_java=%JAVA_HOME%\bin\java.exe"
 if exist "%sp_root%\jre\bin\java.exe" set "sp_java=%sp_root%\jre\bin\java.exe"
 if not defined sp_java goto no_java
 if not exist "%sp_java%" goto no_java
@@ -19,8 +19,8 @@ rem Reading the release file avoids starting a JVM.
 set "sp_release=%sp_java%\..\..\release"
 set "sp_version=17"
 if not exist "%sp_release%" goto choose_options
-for /f "usebackq tokens=1,* delims==" %%a in ("%sp_release%") do if "%%a"=="JAVA_VERSION" set "sp_version=%%~b"
-for /f "delims=.-" %%a in ("%sp_version%") do set "sp_version=%%a"
+for /f "usebackq tokens=1,2 delims==" %%a in ("%sp_release%") do if "%%a"=="JAVA_VERSION" set sp_version=%%b
+for /f "delims=.-" %%a in ("%sp_version:"=%") do set "sp_version=%%a"
 if %sp_version% LSS 17 goto no_java
 
 :choose_options

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -217,6 +218,34 @@ class ArchitectureTest {
         .should()
         .accessTargetWhere(targets("java.lang.Thread.<init>|java.util.Timer.<init>"))
         .check(main);
+  }
+
+  @Test
+  @Tag("DEV-5")
+  void onlyPlatformMakesPosixCalls() throws IOException {
+    // Sources, because attribute names and paths are strings.
+    Pattern posix =
+        Pattern.compile(
+            String.join(
+                "|",
+                "PosixFile|AclFile|Files\\.[gs]etOwner|\"(unix|posix|acl):",
+                "UnixSystem|UnixDomain|SO_PEERCRED|Family\\.UNIX",
+                "sun\\.misc\\.Signal|\"/(proc|sys|dev)\\b",
+                // Syncing what was not opened for writing, which is how a folder is synced.
+                "FileChannel\\.open\\((?![^{]*WRITE)[^{]*\\{\\s*\\w+\\.force"));
+    List<String> callers = new ArrayList<>();
+    for (JavaClass type :
+        main.that(resideOutsideOfPackages(packages(PROJECT, "bench fixtures simulator tck")))) {
+      Path source =
+          Path.of(
+              Path.of(type.getSource().orElseThrow().getUri())
+                  .toString()
+                  .replaceFirst("target/classes/(.*)\\.class", "src/main/java/$1.java"));
+      if (Files.exists(source) && posix.matcher(Files.readString(source)).find()) {
+        callers.add(type.getSimpleName());
+      }
+    }
+    assertEquals(List.of("Platform"), callers);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.stillpoint.launcher;
 
 import io.stillpoint.launcher.data.DataFolder;
+import io.stillpoint.support.config.Platform;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -41,7 +42,9 @@ final class Banner {
             ? "Try it from another terminal, with one of your access keys:"
             : "Try it from another terminal:",
         "",
-        (signed ? "  " : "  AWS_ACCESS_KEY_ID=local AWS_SECRET_ACCESS_KEY=local ")
+        (signed || !Platform.isPosix()
+                ? "  "
+                : "  AWS_ACCESS_KEY_ID=local AWS_SECRET_ACCESS_KEY=local ")
             + "aws dynamodb list-tables"
             + " --region us-east-1 --endpoint-url "
             + address,
@@ -80,6 +83,9 @@ final class Banner {
   }
 
   static String quoted(String text) {
+    if (!Platform.isPosix()) {
+      return text.matches("[\\w:.~\\\\-]+") ? text : '"' + text + '"';
+    }
     return text.matches("[\\w@%+=:,./~-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 }

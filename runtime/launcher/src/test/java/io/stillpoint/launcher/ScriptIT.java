@@ -71,6 +71,14 @@ class ScriptIT {
         "Java 8 found; Stillpoint needs 17 or newer. Set JAVA_HOME.");
   }
 
+  /** With bare line feeds, cmd.exe misses labels. Wine does not. */
+  @Test
+  @Tag("DEV-5")
+  void windowsScriptHasWindowsLineEnds() throws IOException {
+    String script = Files.readString(stillpoint.script().resolveSibling("stillpoint.cmd"));
+    assertEquals(script.replaceAll("\\R", "\r\n"), script);
+  }
+
   @Test
   void rejectsJavaHomeWithoutJava() throws Exception {
     stillpoint.environment("JAVA_HOME", tools.toString());

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -30,7 +32,9 @@ final class ServerProcess implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private static final long POLL_MILLIS = 5;
-  private static final Pattern ANSWER = Pattern.compile("done:(\\S+)\\n");
+  private static final int DELETE_ATTEMPTS = 50;
+  private static final Duration DELETE_PAUSE = Duration.ofMillis(100);
+  private static final Pattern ANSWER = Pattern.compile("done:(\\S+)\\r?\\n");
 
   private final Path folder;
   private final Process process;
@@ -51,9 +55,7 @@ final class ServerProcess implements AutoCloseable {
     Path folder = null;
     Process process = null;
     try {
-      if (System.getProperty("os.name").startsWith("Windows")) {
-        throw new IOException("it needs a POSIX system. On Windows, use WSL or a container.");
-      }
+
       folder = Files.createTempDirectory("stillpoint-junit-").toAbsolutePath();
       unpack(folder);
       process = launch(folder);
@@ -129,6 +131,7 @@ final class ServerProcess implements AutoCloseable {
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=96m"));
     command.addAll(List.of("-Xms64m", "-XX:+ExitOnOutOfMemoryError", "-XX:-UsePerfData"));
     command.add("-Djava.io.tmpdir=" + folder);
+    command.add("-Dfile.encoding=UTF-8");
     if (Runtime.version().feature() >= 24) {
       command.add("--enable-native-access=ALL-UNNAMED");
       command.add("--sun-misc-unsafe-memory-access=allow");
@@ -180,11 +183,23 @@ final class ServerProcess implements AutoCloseable {
         kill(running);
       }
     }
-    if (folder != null && Files.exists(folder)) {
+    if (folder != null) {
+      delete(folder);
+    }
+  }
+
+  /** Retries, because Windows releases a killed process's files late, as does a virus scanner. */
+  private static void delete(Path folder) throws IOException {
+    for (int attempt = 1; !Files.notExists(folder); attempt++) {
       try (Stream<Path> paths = Files.walk(folder)) {
         for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
           Files.delete(path);
         }
+      } catch (IOException | UncheckedIOException e) {
+        if (attempt == DELETE_ATTEMPTS) {
+          throw e;
+        }
+        LockSupport.parkNanos(DELETE_PAUSE.toNanos());
       }
     }
   }
