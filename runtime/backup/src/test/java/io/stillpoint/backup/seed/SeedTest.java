@@ -239,6 +239,14 @@ class SeedTest {
   }
 
   @Test
+  void skipsUnusedAttributeOfDescription() throws IOException {
+    String table = TABLE.replace("'S'}", "'S'},{'AttributeName':'old','AttributeType':'N'}");
+    write("Orders.json", "{'Table':{'TableStatus':'ACTIVE'," + table + "}}");
+    assertCreates(TABLE);
+    assertNoted("skipped the attribute 'old'");
+  }
+
+  @Test
   void readsOnlyTemplatesOfCdkOutput() throws IOException {
     String stack = "{'Resources':{'%s':{'Type':'AWS::DynamoDB::Table','Properties':{%s}}}}";
     write("cdk.out/Shop.template.json", stack.formatted("OrdersA1B2", TABLE));

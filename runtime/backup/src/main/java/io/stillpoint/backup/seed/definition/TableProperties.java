@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Reads a CreateTable request, a TableDescription, or the properties in the CloudFormation Template
@@ -74,8 +75,9 @@ record TableProperties(Consumer<String> notes) {
   }
 
   /** Adds the settings that a description has under other names. */
-  private static Node fromDescription(Node description) {
-    Node table = description;
+  private Node fromDescription(Node description) {
+    Node table =
+        description.has("TableStatus") ? withoutUnusedAttributes(description) : description;
     for (String name : List.of("BillingMode", "TableClass")) {
       table = table.with(name, table.get(name).or(table.get(name + "Summary").get(name)));
     }
@@ -89,6 +91,32 @@ record TableProperties(Consumer<String> notes) {
             .get("SSESpecification")
             .with("SSEType", encryption.get("SSEType"))
             .with(KEY, encryption.get("KMSMasterKeyArn")));
+  }
+
+  /** A description can define attributes that no key uses, which CreateTable rejects. */
+  private Node withoutUnusedAttributes(Node table) {
+    List<String> used = attributesIn(table.without("AttributeDefinitions")).toList();
+    List<Node> kept = new ArrayList<>();
+    for (Node attribute : table.get("AttributeDefinitions").elements()) {
+      String name = attribute.require("AttributeName").text();
+      if (used.contains(name)) {
+        kept.add(attribute);
+      } else {
+        notes.accept(attribute.place().skipped("the attribute '" + name + "'", "no key uses it"));
+      }
+    }
+    return table.with("AttributeDefinitions", new Node.Sequence(table.place(), kept));
+  }
+
+  private static Stream<String> attributesIn(Node node) {
+    if (node.has("AttributeName")) {
+      return Stream.of(node.get("AttributeName").text());
+    } else if (node instanceof Node.Mapping) {
+      return node.members().values().stream().flatMap(TableProperties::attributesIn);
+    }
+    return node instanceof Node.Sequence
+        ? node.elements().stream().flatMap(TableProperties::attributesIn)
+        : Stream.empty();
   }
 
   /** DescribeTable reports zeros for an on-demand table. */
