@@ -17,6 +17,16 @@ enum SimulatorMutant {
           "subList(0, failed.processed())",
           "subList(0, failed.processed() + 1)")),
 
+  /** A trigger's checkpoint passes the records that wait for their batching window. */
+  EARLY_CHECKPOINT(
+      new Mutant.Edit(
+          "triggers/ShardReader.java",
+          "after.withWaitingSince(",
+          "after.movedTo(to).withWaitingSince(")),
+
+  /** A record that is filtered out takes the matches before it along. */
+  FILTERED_MATCHES(new Mutant.Edit("triggers/RecordBuffer.java", "filteredAtEnd++;", "clear();")),
+
   /** "Latest" ends at the present, so it lacks the writes that a wrong clock has dated later. */
   LATEST_BY_CLOCK(
       new Mutant.Edit(

@@ -22,7 +22,18 @@ class OutcomeTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"", "null", "OK", "{}", "{'batchItemFailures':[]}", "{'batchItemFailures':null}"})
+      strings = {
+        "",
+        "null",
+        "OK",
+        "{}",
+        "{'ok':true,'errorMessage':''}",
+        "{'errorType':'','errorMessage':null}",
+        "{'statusCode':200,'errorMessage':'none'}",
+        "{'errorType':'NONE','batchItemFailures':[]}",
+        "{'batchItemFailures':[]}",
+        "{'batchItemFailures':null}"
+      })
   void acceptsAnyResultWithoutFailures(String body) {
     assertEquals(new Outcome.Processed(), of(200, body));
   }
@@ -31,6 +42,9 @@ class OutcomeTest {
   @ValueSource(
       strings = {
         "{'errorType':'E','errorMessage':'m'}",
+        "{'errorMessage':'m'}",
+        "{'errorType':'E','errorMessage':'','requestId':'1','stackTrace':[]}",
+        "{'errorType':'E','errorMessage':'m','code':7}",
         "Task timed out after 3.00 seconds",
         "{'batchItemF",
         "{'batchItemFailures':[{'id':'2'}]}",
@@ -54,5 +68,27 @@ class OutcomeTest {
   @ValueSource(ints = {302, 401, 404, 429, 502, 503})
   void blamesNoRecordForAnOutage(int status) {
     assertInstanceOf(Outcome.Unreachable.class, of(status, ""));
+    assertInstanceOf(Outcome.Unreachable.class, of(status, "{'errorMessage':'Try later'}"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {200, 500, 502, 504})
+  void blamesFunctionWhoseProcessHasEnded(int status) {
+    assertEquals(
+        "it reported Runtime.ExitError",
+        ((Outcome.Failed) of(status, "{'errorType':'Runtime.ExitError'}")).reason());
+  }
+
+  @Test
+  void keepsOneShortLineOfMessageWithoutToken() {
+    var failed =
+        (Outcome.Failed)
+            of(
+                200,
+                "{'errorType':'E','errorMessage':'a\\r\\n\\u001b\\u202es3cret "
+                    + "x".repeat(999)
+                    + "'}");
+    assertEquals("E: a *** " + "x".repeat(394) + "...", failed.error().summary());
+    assertEquals("it reported E", failed.reason());
   }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -38,7 +39,15 @@ public record StreamConsumer(
 
   /** Checks a consumer that has reached the end of each shard. */
   public void requireComplete(TableVersions versions) {
-    List<List<ItemChange>> lines = versions.changesSince(since);
+    requireComplete(versions, change -> true);
+  }
+
+  /** Checks a consumer that is owed only some changes. */
+  public void requireComplete(TableVersions versions, Predicate<ItemChange> wanted) {
+    List<List<ItemChange>> lines =
+        versions.changesSince(since).stream()
+            .map(line -> line.stream().filter(wanted).toList())
+            .toList();
     Violation.require(
         lines.stream().anyMatch(this::endsWith),
         Violation.Rule.STREAM,

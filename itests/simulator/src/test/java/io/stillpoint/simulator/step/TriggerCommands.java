@@ -2,6 +2,7 @@ package io.stillpoint.simulator.step;
 
 import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.format.table.StreamDefinition;
+import io.stillpoint.simulator.model.Items;
 import io.stillpoint.simulator.model.LiveTable;
 import io.stillpoint.simulator.model.Model;
 import io.stillpoint.simulator.model.StreamConsumer;
@@ -13,6 +14,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Creates triggers, attends to them as an operator would, and checks what their functions have got.
@@ -21,22 +24,29 @@ record TriggerCommands(Simulation simulation, Site site) {
   /** Covers an outage of the function, a takeover and the longest backoff. */
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
+  /** Ends the URL of a function whose trigger has {@link #NO_INSERTS}. */
+  private static final String FILTERED = "/filtered";
+
+  private static final String NO_INSERTS = "{\"eventName\":[\"MODIFY\",\"REMOVE\"]}";
+
   /** Gives a table a trigger in place of the one that it has. */
   void replace(LiveTable table) {
     table.trigger.ifPresent(old -> simulation.prepare(() -> delete(old.id(), old.url())));
+    boolean filtered = simulation.random().nextBoolean();
     var definition =
         new Triggers.Definition(
             table.name.account(),
             table.name.name(),
-            "http://function/" + simulation.nextValue(),
+            "http://function/" + simulation.nextValue() + (filtered ? FILTERED : ""),
             "",
             simulation.random().nextInt(1, 8),
             Duration.ofSeconds(10),
             "",
             0,
-            List.of(),
-            Duration.ZERO,
-            Optional.empty());
+            filtered ? List.of(NO_INSERTS) : List.of(),
+            Duration.ofSeconds(
+                simulation.random().nextBoolean() ? 0 : simulation.random().nextInt(1, 30)),
+            simulation.random().nextBoolean() ? Optional.of(1) : Optional.empty());
     Reply<String> reply =
         simulation.command(
             "trigger:create " + table,
@@ -128,9 +138,16 @@ record TriggerCommands(Simulation simulation, Site site) {
   }
 
   /**
-   * Waits until the function of a table's trigger, if any, has all changes, each item's in order.
+   * Waits until the function of a table's trigger, if any, has all matching changes, each item's in
+   * order.
    */
   void audit(LiveTable table) {
+    Set<String> overloaded = site.deployment.functions().overloaded();
+    Violation.require(
+        overloaded.isEmpty(),
+        Violation.Rule.STREAM,
+        "A server has made too many calls at once to %s",
+        overloaded);
     Duration end = simulation.now().plus(PATIENCE);
     while (table.trigger.isPresent()) {
       LiveTable.Trigger trigger = table.trigger.get();
@@ -138,9 +155,17 @@ record TriggerCommands(Simulation simulation, Site site) {
           site.deployment.functions().recordsOf(trigger.url()).stream()
               .flatMap(record -> Streams.changeOf(record).stream())
               .toList();
+      Predicate<TableVersions.ItemChange> wanted =
+          change -> !trigger.url().endsWith(FILTERED) || change.before() != Items.ABSENT;
+      Violation.require(
+          received.stream().allMatch(wanted),
+          Violation.Rule.STREAM,
+          "%s has ignored its filter: %s",
+          trigger,
+          received);
       try {
         new StreamConsumer(trigger.id(), trigger.since(), Map.of(), received, false)
-            .requireComplete(table.versions);
+            .requireComplete(table.versions, wanted);
         return;
       } catch (Violation incomplete) {
         List<Triggers.Summary> listed = site.call(Triggers.class, Triggers::list).require();

@@ -35,7 +35,12 @@ class LambdaExampleIT {
         ServerProcess server =
             ServerProcess.startWith(
                 "--dev", "--seed", EXAMPLES.resolve("cities/seed").toString())) {
-      server.command("trigger:create Cities --url http://127.0.0.1:" + port + "/");
+      server.command(
+          "trigger:create",
+          "Cities",
+          "--url=http://127.0.0.1:" + port + "/",
+          "--filter",
+          "{\"eventName\": [\"INSERT\", \"MODIFY\"]}");
       browser.open(URI.create(server.awaitOutput("(http\\S+#sign-in=\\S+)")));
       browser.awaitText("Add item");
       // The only match is near the end of the table.

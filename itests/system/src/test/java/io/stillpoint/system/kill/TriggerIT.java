@@ -54,7 +54,10 @@ class TriggerIT {
               + deployment.vendorDatabase
               + " "
               + deployment.vendorAccess());
-      create(owner, "--batch-size 7 --secret file:" + folder.resolve("password"));
+      create(
+          owner,
+          "--batch-size 7 --batching-window 1 --concurrency 1 --secret file:"
+              + folder.resolve("password"));
       ServerProcess other = deployment.join();
       write(other, 50);
       awaitAll();
