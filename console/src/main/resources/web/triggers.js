@@ -4,9 +4,6 @@ import * as format from './format.js';
 import { currentUser } from './store.js';
 import { badge, caption, card, chip, el, empty, problem, withData } from './ui.js';
 
-/** Hides a URL's query, in which some hosts of functions expect a key. */
-const withoutQuery = (url) => url.replace(/\?.*/, '?…');
-
 const settings = ({ batchSize, batchingWindowMillis, concurrency, deadLetterTable }) => caption(
   `Up to ${format.plural(batchSize, 'record')} per call`,
   batchingWindowMillis > 0 && `Batching window ${format.duration(batchingWindowMillis / 1000)}`,
@@ -25,7 +22,7 @@ const triggerRow = (trigger) => el('.task.wide.change', { key: trigger.id },
   el('div', el('strong', trigger.id), counts(trigger)),
   badge(trigger.state),
   el('.details',
-    el('div', withoutQuery(trigger.definition.url), settings(trigger.definition), problem(trigger.problem)),
+    el('div', trigger.definition.url, settings(trigger.definition), problem(trigger.problem)),
     trigger.definition.filters.map((pattern, index) => quote(index === 0 ? 'Filter' : 'or', pattern)),
     trigger.lastError && quote(`Last error, at ${format.time(trigger.lastError.time)}`, trigger.lastError.text)));
 

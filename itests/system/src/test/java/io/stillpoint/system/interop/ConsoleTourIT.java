@@ -1,7 +1,6 @@
 package io.stillpoint.system.interop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
@@ -58,7 +57,7 @@ class ConsoleTourIT {
   static void start() throws Exception {
     function = startFailingFunction();
     shop = new SampleShop(data);
-    shop.populate("http://127.0.0.1:" + function.getAddress().getPort() + "/billing?key=hidden");
+    shop.populate("http://127.0.0.1:" + function.getAddress().getPort() + "/billing");
     editorToken = shop.createOperator("ada --role=administrator --edit-items --install-code");
     browser = new Browser();
     browser.open(shop.admin().address());
@@ -170,7 +169,6 @@ class ConsoleTourIT {
     browser.awaitText(
         "0 delivered.*Retrying \\S+/billing.*Batching window 1 s.*Filter .*INSERT.*Last error.*"
             + HANDLER_ERROR);
-    assertFalse(browser.text().contains("key=hidden"));
     visit("#tables/000000000000/Returns");
     browser.awaitText("This table has no trigger");
   }
