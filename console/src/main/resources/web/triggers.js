@@ -10,16 +10,15 @@ const settings = ({ batchSize, batchingWindowMillis, concurrency, deadLetterTabl
   concurrency && `${format.plural(concurrency, 'call')} at a time`,
   deadLetterTable && `Dead letters go to ${deadLetterTable}`);
 
-const counts = ({ definition, delivered, filtered, deadLetters, lagMillis }) => caption(
+const counts = ({ definition, delivered, filtered, deadLetters }) => caption(
   `${format.count(delivered)} delivered`,
   definition.filters.length > 0 && `${format.count(filtered)} filtered out`,
-  definition.deadLetterTable && format.plural(deadLetters, 'dead letter'),
-  `Lag ${format.duration(lagMillis / 1000)}`);
+  definition.deadLetterTable && format.plural(deadLetters, 'dead letter'));
 
 const quote = (label, text) => el('div', caption(label), el('pre', format.visible(text)));
 
 const triggerRow = (trigger) => el('.task.wide.change', { key: trigger.id },
-  el('div', el('strong', trigger.id), counts(trigger)),
+  el('div', el('strong', trigger.id), counts(trigger), caption(`Lag ${format.duration(trigger.lagMillis / 1000)}`)),
   badge(trigger.state),
   el('.details',
     el('div', trigger.definition.url, settings(trigger.definition), problem(trigger.problem)),
