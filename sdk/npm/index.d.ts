@@ -5,7 +5,7 @@ export interface StartOptions {
   port?: number;
   /** How many milliseconds the start, or a reset, may take. By default, five minutes. */
   timeout?: number;
-  /** Receives each line that the server prints. By default, only its warnings go to standard error. */
+  /** Receives each line that the server prints. By default, seed notes and warnings go to standard error. */
   log?: (line: string) => void;
 }
 

@@ -68,7 +68,9 @@ class ReleaseIT {
                   .formatted(Workspace.DOWNLOADS, repository.toUri()));
     }
     home = Files.createDirectory(folder.resolve("server"));
-    run(home, "tar --strip-components=1 -xzf '" + artifact("distribution", ".tar.gz") + "'");
+    // The archive without a runtime has no classifier, like the pom.
+    String archive = artifact("distribution", ".pom").toString().replaceAll("pom$", "tar.gz");
+    run(home, "tar --strip-components=1 -xzf '" + archive + "'");
   }
 
   private static String run(Path in, String command) throws Exception {
@@ -92,6 +94,15 @@ class ReleaseIT {
     List<Path> found = files(repository.resolve("io/stillpoint/stillpoint-" + name), suffix);
     assertFalse(found.isEmpty(), () -> name + " has no " + suffix);
     return found.get(found.size() - 1);
+  }
+
+  @Test
+  @Tag("DEV-4")
+  void publishesArchiveAndNpmPackageWithRuntime() throws Exception {
+    String npmPackage = artifact("distribution", ".tgz").toString();
+    for (String file : List.of(npmPackage, npmPackage.replaceAll("tgz$", "tar.gz"))) {
+      assertTrue(run(folder, "tar -tzf '" + file + "'").contains("/jre/bin/java\n"), file);
+    }
   }
 
   @Test

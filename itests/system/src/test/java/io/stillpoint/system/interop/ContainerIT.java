@@ -116,6 +116,13 @@ class ContainerIT {
     return container;
   }
 
+  /** The build's step {@code cache-classes} starts a server, and sends it requests. */
+  @Test
+  @Tag("DEV-4")
+  void buildsFromCheckout() throws Exception {
+    assertTrue(image.buildFromCheckout().contains(" on Java 17"));
+  }
+
   @Test
   void servesTestsWithAnyCredentials() throws Exception {
     assertEquals(

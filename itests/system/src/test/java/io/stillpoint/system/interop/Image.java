@@ -51,6 +51,19 @@ final class Image {
     shell(BUILD);
   }
 
+  /**
+   * Builds a second image from the checkout, runs its {@code --version}, and returns all output.
+   */
+  String buildFromCheckout() throws Exception {
+    return shell(
+        """
+        $buildah build --pull-never --layers -v ~/.m2/repository:/root/.m2/repository -t checkout "$root"
+        container=$($buildah from --pull-never checkout)
+        trap '$buildah rm $container >/dev/null' EXIT
+        $buildah run $container stillpoint --version
+        """);
+  }
+
   /** Returns the image's settings, such as {@code Env} and {@code Healthcheck}. */
   JsonNode config() throws Exception {
     return new ObjectMapper()

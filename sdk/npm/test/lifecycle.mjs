@@ -1,0 +1,88 @@
+import { DynamoDB } from '@aws-sdk/client-dynamodb';
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, existsSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { before, describe, test } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
+import { start } from 'stillpoint';
+
+const TableName = 'Notes';
+const put = (server, id) => new DynamoDB(server.clientConfig).putItem({ TableName, Item: { id: { S: id } } });
+
+async function ids(server) {
+  const { Items } = await new DynamoDB(server.clientConfig).scan({ TableName });
+  return Items.map((item) => item.id.S).sort();
+}
+
+function copySeed() {
+  const folder = mkdtempSync('a seed ');
+  cpSync('seed', folder, { recursive: true });
+  return folder;
+}
+
+const damage = (seed) => writeFileSync(`${seed}/Notes.json`, '[{"no": "key"}]');
+
+describe('two servers', () => {
+  const seed = copySeed();
+  let first, second;
+
+  before(async () => {
+    process.env.STILLPOINT_DATABASE = 'postgres://meant-for@127.0.0.1:1/another-server';
+    [first, second] = await Promise.all([start({ seed }), start({ seed: new URL('seed', import.meta.url) })]);
+  });
+
+  test('reset separately', async () => {
+    await Promise.all([put(first, 'a'), put(second, 'b')]);
+    await first.reset();
+    assert.deepEqual([await ids(first), await ids(second)], [['seeded'], ['b', 'seeded']]);
+  });
+
+  test('report a failed reset', async () => {
+    damage(seed);
+    await assert.rejects(first.reset(), /Cannot reset Stillpoint: [^{]*Notes\.json/);
+  });
+
+  test('stop separately', async () => {
+    await first.stop();
+    await assert.rejects(fetch(first.endpoint));
+    await assert.rejects(first.reset(), /has stopped/);
+    await second.reset();
+    await Promise.all([first.stop(), second.stop()]);
+  });
+});
+
+test("a failed start has the server's reason", async () => {
+  const seed = copySeed();
+  damage(seed);
+  await assert.rejects(start({ seed }), /Notes\.json/);
+  await assert.rejects(start({ seed: 'missing.yaml' }), /missing\.yaml/);
+});
+
+test('a start has a time limit', () => assert.rejects(start({ timeout: 1 }), /not ready within 1 ms/));
+
+test('mistaken options are refused', async () => {
+  for (const options of ['seed', ['seed'], { seeds: 'seed' }, { seed: [undefined] }, { timeout: 0 }, { log: true }]) {
+    await assert.rejects(start(options), TypeError);
+  }
+});
+
+test('a server with much output starts, and ends with its killed parent', async () => {
+  const script = `
+    let data;
+    require('stillpoint').start({ log: (line) => data ??= / {2}data +(\\S+)/.exec(line)?.[1] })
+      .then(({ endpoint }) => process.on('message', () => {}).send({ endpoint, data }));`;
+  const parent = spawn(process.execPath, ['-e', script], {
+    env: { ...process.env, STILLPOINT_JAVA_OPTS: '-Xlog:class+load:stderr' },
+    stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+  });
+  const [{ endpoint, data }] = await once(parent, 'message');
+  assert.ok(existsSync(data));
+  parent.kill('SIGKILL');
+  // Deleting its folder is the server's last step.
+  const signal = AbortSignal.timeout(60_000);
+  while (existsSync(data)) {
+    await setTimeout(50, undefined, { signal });
+  }
+  await assert.rejects(fetch(endpoint));
+});
