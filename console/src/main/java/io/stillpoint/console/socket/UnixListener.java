@@ -1,6 +1,5 @@
 package io.stillpoint.console.socket;
 
-import io.stillpoint.engine.deployment.ServerRegistry.Peer;
 import io.stillpoint.support.config.Platform;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
