@@ -120,10 +120,19 @@ final class Browser implements AutoCloseable {
     new Actions(driver).keyDown(modifier).sendKeys(keys).keyUp(modifier).perform();
   }
 
-  /** Replaces all text of whatever has the focus, as pasting would. */
+  /**
+   * Pastes over all text of the focused item editor. Typing over styled text can make Chromium add
+   * an inline style, which the content security policy blocks and logs.
+   */
   void replaceText(String text) {
     chord(Keys.CONTROL, "a");
-    driver.executeCdpCommand("Input.insertText", Map.of("text", text));
+    driver.executeScript(
+        """
+        const clipboardData = new DataTransfer();
+        clipboardData.setData('text/plain', arguments[0]);
+        document.activeElement.shadowRoot.activeElement.dispatchEvent(new ClipboardEvent('paste', { clipboardData }));
+        """,
+        text);
   }
 
   void awaitFocus(String label) throws Exception {
