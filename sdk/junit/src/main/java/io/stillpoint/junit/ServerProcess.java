@@ -162,7 +162,9 @@ final class ServerProcess implements AutoCloseable {
   }
 
   private static String available(InputStream stream) throws IOException {
-    return new String(stream.readNBytes(stream.available()), UTF_8);
+    // On Windows, readNBytes(int) asks for the length of the pipe, which can fail.
+    byte[] bytes = new byte[stream.available()];
+    return new String(bytes, 0, stream.readNBytes(bytes, 0, bytes.length), UTF_8);
   }
 
   /** Prints the server's warnings, kills it and deletes its folder. Idempotent. */

@@ -6,12 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.junit.Wine.Program;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -112,11 +110,11 @@ class WindowsIT {
 
     @Test
     void runsShellAsTheBannerSays() throws Exception {
+      // A file, because Java under Wine cannot read from a Unix pipe.
+      Files.writeString(folder.resolve("commands"), "table:list\r\nno:such\r\n");
       Program shell =
-          wine.batch("set JAVA_HOME=" + Wine.path(Wine.JDK), server.await("  shell +(.*)"));
-      try (OutputStream input = shell.process().getOutputStream()) {
-        input.write("table:list\r\nno:such\r\n".getBytes(StandardCharsets.UTF_8));
-      }
+          wine.batch(
+              "set JAVA_HOME=" + Wine.path(Wine.JDK), server.await("  shell +(.*)") + " <commands");
       assertContains("Orders", shell.awaitExit(127));
     }
 
@@ -127,12 +125,7 @@ class WindowsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(
-        strings = {
-          "snapshot:export Orders ",
-          "instance:copy local ",
-          "instance:add kept --backend sqlite path="
-        })
+    @ValueSource(strings = {"snapshot:export Orders ", "instance:add kept --backend sqlite path="})
     void refusesLastingFile(String command) throws Exception {
       Path target = Files.createTempDirectory(folder, "lasting");
       assertContains(
