@@ -6,7 +6,6 @@ import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.support.config.Platform;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,8 +68,7 @@ public final class StopCommand {
   }
 
   private static void requestStop(LocalServer server) throws LaunchException {
-    try (ShellClient client =
-        ShellClient.connect(server, OutputStream.nullOutputStream(), System.err)) {
+    try (ShellClient client = ShellClient.connect(server)) {
       if (client.run("server:stop") != ExitStatus.OK.code()) {
         throw failed("the server on " + server + " refused to stop");
       }
