@@ -78,7 +78,7 @@ public final class ShellClient implements AutoCloseable {
     try (ShellClient client = connect(server)) {
       BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, charset));
       while (true) {
-        if (!Platform.isPosix() && System.console() != null) {
+        if (!Platform.isPosix()) {
           // JLine would need a native library here, and the Windows console edits lines itself.
           System.err.print(TerminalShell.PROMPT);
         }
