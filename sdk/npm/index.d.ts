@@ -1,6 +1,8 @@
 export interface StartOptions {
   /** Templates, files of items, or folders to load. Paths are relative to the working directory. */
   seed?: string | URL | readonly (string | URL)[];
+  /** Values for the templates' parameters, such as `{ Stage: 'test', 'AWS::StackName': 'shop' }`. */
+  parameters?: Readonly<Record<string, string | number | boolean>>;
   /** The endpoint's port. By default, any free port. */
   port?: number;
   /** How many milliseconds the start, or a reset, may take. By default, five minutes. */

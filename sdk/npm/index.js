@@ -32,15 +32,31 @@ async function start(options = {}) {
 }
 
 function parseOptions(options) {
-  check(Object.prototype.toString.call(options) === '[object Object]', "expected options, as in { seed: 'template.yaml' }");
-  const { seed = [], port = 0, timeout = DEFAULT_TIMEOUT_MS, log, ...others } = options;
+  check(isObject(options), "expected options, as in { seed: 'template.yaml' }");
+  const { seed = [], parameters = {}, port = 0, timeout = DEFAULT_TIMEOUT_MS, log, ...others } = options;
   const [unknown] = Object.keys(others);
-  check(unknown === undefined, `unknown option '${unknown}'. The options are seed, port, timeout and log`);
+  check(unknown === undefined, `unknown option '${unknown}'. The options are seed, parameters, port, timeout and log`);
   check(Number.isInteger(timeout) && timeout > 0 && timeout <= MAX_TIMEOUT_MS, `timeout takes 1 to ${MAX_TIMEOUT_MS} ms`);
   check(log === undefined || typeof log === 'function', 'log takes a function');
   const paths = [seed].flat().map((each) => (each?.href ? fileURLToPath(each.href) : each));
   check(paths.every((path) => typeof path === 'string' && path !== ''), 'seed takes paths or file URLs');
-  return { args: ['--dev', `--port=${port}`, '--admin-port=0', ...paths.map((path) => `--seed=${path}`)], timeout, log };
+  check(isObject(parameters) && Object.values(parameters).every(isScalar), "parameters takes values, as in { Stage: 'dev' }");
+  const args = [
+    '--dev',
+    `--port=${port}`,
+    '--admin-port=0',
+    ...paths.map((path) => `--seed=${path}`),
+    ...Object.entries(parameters).map(([name, value]) => `--seed-parameter=${name}=${value}`),
+  ];
+  return { args, timeout, log };
+}
+
+function isObject(value) {
+  return Object.prototype.toString.call(value) === '[object Object]';
+}
+
+function isScalar(value) {
+  return ['string', 'number', 'boolean'].includes(typeof value);
 }
 
 function check(condition, problem) {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
 import { before, describe, test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { start } from 'stillpoint';
@@ -25,11 +26,20 @@ const damage = (seed) => writeFileSync(`${seed}/Notes.json`, '[{"no": "key"}]');
 
 describe('two servers', () => {
   const seed = copySeed();
+  const withTemplate = {
+    seed: [new URL('seed', import.meta.url), 'template.yaml'],
+    parameters: { Stage: 'test', 'AWS::StackName': 'shop' },
+  };
   let first, second;
 
   before(async () => {
     process.env.STILLPOINT_DATABASE = 'postgres://meant-for@127.0.0.1:1/another-server';
-    [first, second] = await Promise.all([start({ seed }), start({ seed: new URL('seed', import.meta.url) })]);
+    [first, second] = await Promise.all([start({ seed }), start(withTemplate)]);
+  });
+
+  test('keep their parameters across a reset', async () => {
+    await second.reset();
+    assert.deepEqual((await new DynamoDB(second.clientConfig).listTables()).TableNames, ['Notes', 'shop-test']);
   });
 
   test('reset separately', async () => {
@@ -65,6 +75,7 @@ test('mistaken options are refused', async () => {
   for (const options of ['seed', ['seed'], { seeds: 'seed' }, { seed: [undefined] }, { timeout: 0 }, { log: true }]) {
     await assert.rejects(start(options), TypeError);
   }
+  await assert.rejects(start({ parameters: { Stage: undefined } }), TypeError);
 });
 
 test('a server with much output starts, and ends with its killed parent', async () => {
@@ -77,6 +88,23 @@ test('a server with much output starts, and ends with its killed parent', async 
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   });
   const [{ endpoint, data }] = await once(parent, 'message');
+  await assertEndsWith(parent, endpoint, data);
+});
+
+test("the command's server ends with a killed npx", async () => {
+  const npx = spawn('npx', ['--no', '--', 'stillpoint', '--dev', '--port=0', '--admin-port=0']);
+  const banner = {};
+  for await (const line of createInterface({ input: npx.stdout })) {
+    const [name, value] = line.trim().split(/ +/);
+    banner[name] = value;
+    if (banner.endpoint && banner.data) {
+      break;
+    }
+  }
+  await assertEndsWith(npx, banner.endpoint, banner.data);
+});
+
+async function assertEndsWith(parent, endpoint, data) {
   assert.ok(existsSync(data));
   parent.kill('SIGKILL');
   // Deleting its folder is the server's last step.
@@ -85,4 +113,4 @@ test('a server with much output starts, and ends with its killed parent', async 
     await setTimeout(50, undefined, { signal });
   }
   await assert.rejects(fetch(endpoint));
-});
+}

@@ -73,6 +73,9 @@ final class EnvironmentOptions {
       throw LaunchException.usage(
           "A database's password is given, but neither --database nor STILLPOINT_DATABASE.");
     }
+    if (invocation.seed().isEmpty() && !invocation.seedParameters().isEmpty()) {
+      throw LaunchException.usage("--seed-parameter needs a template. Add --seed.");
+    }
     return invocation;
   }
 

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
@@ -22,6 +23,7 @@ import java.util.stream.Collectors;
  * @param noAuth whether to serve unsigned requests on any address
  * @param dev whether this is a development server, which also has instant tables
  * @param seed the files and folders of the tables to load at the start
+ * @param seedParameters the values for the parameters of the seed's templates
  * @param pin the jar of a backend to pin before the start
  * @param port the endpoint port; 0 selects a free one
  * @param startTimeout how long the server may take to become ready; empty for no limit
@@ -38,6 +40,7 @@ record Invocation(
     boolean noAuth,
     boolean dev,
     List<Path> seed,
+    Map<String, String> seedParameters,
     Optional<Path> pin,
     OptionalInt port,
     Optional<String> host,
@@ -100,6 +103,7 @@ record Invocation(
         false,
         false,
         List.of(),
+        Map.of(),
         Optional.empty(),
         OptionalInt.empty(),
         Optional.empty(),

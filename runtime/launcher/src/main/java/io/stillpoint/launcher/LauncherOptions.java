@@ -101,6 +101,12 @@ final class LauncherOptions {
   List<Path> seed = new ArrayList<>();
 
   @Option(
+      names = "--seed-parameter",
+      paramLabel = "NAME=VALUE",
+      description = "Set a parameter of the seed's templates. Can be repeated.")
+  Map<String, String> seedParameters = new TreeMap<>();
+
+  @Option(
       names = "--pin",
       paramLabel = "JAR",
       description = "First pin this backend, if the server cannot start with its own.")
@@ -222,6 +228,7 @@ final class LauncherOptions {
         options.noAuth,
         options.dev,
         List.copyOf(options.seed),
+        Map.copyOf(options.seedParameters),
         Optional.ofNullable(options.pin),
         options.port == null ? OptionalInt.empty() : OptionalInt.of(options.port),
         Optional.ofNullable(options.host),

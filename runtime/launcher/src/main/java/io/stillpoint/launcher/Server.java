@@ -85,6 +85,7 @@ final class Server {
           ServerFramework.create(Distribution.find(), folder, frameworkProperties());
       onSignal = ShutdownHook.install(() -> shutDown(framework, folder, log));
       parent.ifPresent(ParentPipe::watch);
+      ParentProcess.watchIfRequested();
       try {
         StartupProgress progress = new StartupProgress(invocation.startTimeout(), terminal::warn);
         framework.start(progress);
@@ -206,6 +207,7 @@ final class Server {
     signInToken.ifPresent(token -> settings.put(Development.SIGN_IN_TOKEN, token));
     if (!invocation.seed().isEmpty()) {
       settings.put(Development.SEED, Development.encodeSeed(invocation.seed()));
+      settings.putAll(Development.encodeSeedParameters(invocation.seedParameters()));
     }
     return settings;
   }

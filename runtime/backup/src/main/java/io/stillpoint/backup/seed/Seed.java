@@ -4,6 +4,7 @@ import io.stillpoint.backup.files.LocalFiles;
 import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.seed.definition.Definition;
 import io.stillpoint.backup.seed.definition.DefinitionException;
+import io.stillpoint.backup.seed.definition.Parameters;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.format.table.TableDefinition;
@@ -29,17 +30,23 @@ record Seed(List<SeedTable> tables, List<String> notes) {
    * time.
    *
    * @param paths absolute paths of files and folders; none for an empty seed
-   * @param region the value of {@code AWS::Region}
    * @param define applies the server's own rules to a request, without creating the table
    * @throws AdminException with the place and cause of the first fault
    */
-  static Seed read(List<Path> paths, String region, Function<CreateTable, TableDefinition> define) {
+  static Seed read(
+      List<Path> paths, Parameters parameters, Function<CreateTable, TableDefinition> define) {
     List<String> notes = new ArrayList<>();
-    SeedFiles files = new SeedFiles(region, notes::add);
+    SeedFiles files = new SeedFiles(parameters, notes::add);
     try {
       paths.forEach(files::add);
     } catch (DefinitionException e) {
       throw new AdminException(Throwables.message(e));
+    }
+    if (!parameters.undeclared().isEmpty()) {
+      throw refusal(
+          "No template of the seed has the parameter '%s'. Check its spelling."
+              .formatted(String.join("' or '", parameters.undeclared())),
+          notes);
     }
     Map<String, Definition> definitions = byName(files.definitions());
     Map<String, List<SeedFiles.Items>> items =

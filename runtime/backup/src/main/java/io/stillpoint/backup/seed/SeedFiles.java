@@ -7,6 +7,7 @@ import io.stillpoint.backup.files.JsonFile;
 import io.stillpoint.backup.files.JsonLayout;
 import io.stillpoint.backup.seed.definition.Definition;
 import io.stillpoint.backup.seed.definition.DefinitionReader;
+import io.stillpoint.backup.seed.definition.Parameters;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
@@ -60,9 +61,9 @@ final class SeedFiles {
   /** The real paths of the folders being walked, which reveal a circular link. */
   private final Set<Path> openFolders = new HashSet<>();
 
-  SeedFiles(String region, Consumer<String> notes) {
+  SeedFiles(Parameters parameters, Consumer<String> notes) {
     this.notes = notes;
-    reader = new DefinitionReader(region, notes);
+    reader = new DefinitionReader(parameters, notes);
   }
 
   List<Definition> definitions() {

@@ -7,6 +7,7 @@ import io.stillpoint.backup.files.ItemRange;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.files.LocalFiles;
 import io.stillpoint.backup.files.SourceCursor;
+import io.stillpoint.backup.seed.definition.Parameters;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.JobState;
 import io.stillpoint.engine.admin.JobSummary;
@@ -28,17 +29,23 @@ import io.stillpoint.protocol.model.CreateTable;
 import io.stillpoint.protocol.model.TableChange;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Creates the tables of a seed. A table stays CREATING until it has all its items, and becomes
  * ACTIVE together with all its settings. Methods block.
  */
-record SeedLoader(FeatureHost host, TableOperations tables, BackupService service, Jobs jobs) {
+record SeedLoader(
+    FeatureHost host,
+    TableOperations tables,
+    BackupService service,
+    Jobs jobs,
+    Map<String, String> parameters) {
   static final String ACCOUNT = Caller.DEFAULT_ACCOUNT;
 
   /** Reads and validates a whole seed, and changes nothing. */
   Seed read(List<Path> paths) {
-    Seed seed = Seed.read(paths, host.region(), this::define);
+    Seed seed = Seed.read(paths, new Parameters(host.region(), parameters), this::define);
     if (seed.tables().stream()
         .anyMatch(table -> ChangeLogSettings.of(define(table)).hasRecovery())) {
       service.requireSharedStore();

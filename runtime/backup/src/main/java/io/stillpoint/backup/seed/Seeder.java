@@ -90,7 +90,9 @@ public final class Seeder implements Seeds {
     this.tables = tables;
     this.service = service;
     this.jobs = jobs;
-    loader = new SeedLoader(host, tables, service, jobs);
+    loader =
+        new SeedLoader(
+            host, tables, service, jobs, Development.seedParameters(context::getProperty));
   }
 
   private static <T> T run(Supplier<T> command) {

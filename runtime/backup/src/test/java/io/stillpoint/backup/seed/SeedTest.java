@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.files.LocalFiles;
+import io.stillpoint.backup.seed.definition.Parameters;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
@@ -69,6 +70,7 @@ class SeedTest {
   private static TestEngine engine;
 
   @TempDir Path folder;
+  private Map<String, String> parameters = Map.of();
 
   @BeforeAll
   static void start() {
@@ -101,6 +103,30 @@ class SeedTest {
   void resolvesFunctions(String value, String name) throws IOException {
     writeTemplate("TableName: " + value);
     assertEquals(Map.of(name, 0L), counts());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          Open           | given   | !Ref Open
+          Stored         | given   | !Ref Stored
+          Stage          | prod    | !If [Prod, given, other]
+          Names          | a,given | !Select [1, !Ref Names]
+          AWS::StackName | given   | !Sub ${AWS::StackName}
+          """)
+  void prefersGivenParameter(String name, String value, String function) throws IOException {
+    parameters = Map.of(name, value);
+    writeTemplate("TableName: " + function);
+    assertEquals(Map.of("given", 0L), counts());
+  }
+
+  @Test
+  void refusesUndeclaredParameter() throws IOException {
+    parameters = Map.of("stage", "prod");
+    writeTemplate("TableName: !Ref Stage");
+    assertRefused("No template of the seed has the parameter 'stage'");
   }
 
   @ParameterizedTest
@@ -377,7 +403,7 @@ class SeedTest {
   }
 
   private Seed read() {
-    return Seed.read(List.of(folder), "eu-west-1", SeedTest::define);
+    return Seed.read(List.of(folder), new Parameters("eu-west-1", parameters), SeedTest::define);
   }
 
   private Map<String, Long> counts() {

@@ -2,7 +2,10 @@ package io.stillpoint.server.config;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,6 +32,12 @@ public final class Development {
   /** The framework property that is true with {@code -inMemory} or {@code -sharedDb}. */
   public static final String DYNAMODB_LOCAL = "stillpoint.dynamodbLocal";
 
+  /**
+   * With a number from 0, the framework property that has one NAME=VALUE of {@code
+   * --seed-parameter}.
+   */
+  private static final String SEED_PARAMETER = "stillpoint.seed.parameter.";
+
   private Development() {}
 
   /** Returns the absolute paths of all {@code --seed} options, in order. */
@@ -44,6 +53,22 @@ public final class Development {
 
   public static List<Path> decodeSeed(String paths) {
     return Stream.of(paths.split(" ")).map(URI::create).map(Path::of).toList();
+  }
+
+  /** Returns the framework properties from which {@link #seedParameters} reads these values. */
+  public static Map<String, String> encodeSeedParameters(Map<String, String> parameters) {
+    Map<String, String> properties = new HashMap<>();
+    parameters.forEach(
+        (name, value) -> properties.put(SEED_PARAMETER + properties.size(), name + "=" + value));
+    return properties;
+  }
+
+  public static Map<String, String> seedParameters(UnaryOperator<String> frameworkProperties) {
+    return Stream.iterate(0, index -> index + 1)
+        .map(index -> frameworkProperties.apply(SEED_PARAMETER + index))
+        .takeWhile(Objects::nonNull)
+        .map(pair -> pair.split("=", 2))
+        .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
   }
 
   public static boolean isEnabled(UnaryOperator<String> frameworkProperties) {

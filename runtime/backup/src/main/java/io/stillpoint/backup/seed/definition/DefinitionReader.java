@@ -13,10 +13,9 @@ import java.util.function.Consumer;
 /**
  * Reads the tables of a JSON or YAML file.
  *
- * @param region the value of {@code AWS::Region}
  * @param notes receives a sentence about each thing that is skipped
  */
-public record DefinitionReader(String region, Consumer<String> notes) {
+public record DefinitionReader(Parameters parameters, Consumer<String> notes) {
   /** CloudFormation takes templates of up to 1 MB. */
   private static final int MAX_MEGABYTES = 3;
 
@@ -52,7 +51,8 @@ public record DefinitionReader(String region, Consumer<String> notes) {
       Node empty = new Node.Absent(document.place());
       return tables(fileName, empty.with("Resources", empty.with(id, document)));
     } else if (document.has("Resources")) {
-      List<Definition> tables = new Template(document, region, notes).tables();
+      parameters.declare(document.get("Parameters").members().keySet());
+      List<Definition> tables = new Template(document, parameters, notes).tables();
       if (tables.isEmpty()) {
         notes.accept(document.place().skipped("the template", "it creates no table"));
       }

@@ -1,19 +1,18 @@
 package io.stillpoint.backup.seed.definition;
 
-import io.stillpoint.engine.request.Caller;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Evaluates the functions of one template, with the defaults of its parameters. See the
- * CloudFormation Template Reference, "Intrinsic function reference" and "Pseudo parameters
- * reference". Not thread-safe.
+ * Evaluates the functions of one template. See the CloudFormation Template Reference, "Intrinsic
+ * function reference". Not thread-safe.
  */
 final class Intrinsics {
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^{}]*)}");
@@ -22,24 +21,13 @@ final class Intrinsics {
   private static final int MAX_TEXT_LENGTH = 10_000;
 
   private final Node template;
-  private final Map<String, String> pseudoParameters;
+  private final Parameters parameters;
   private int depth;
   private int values;
 
-  Intrinsics(Node template, String region) {
+  Intrinsics(Node template, Parameters parameters) {
     this.template = template;
-    pseudoParameters =
-        Map.of(
-            "AWS::Region",
-            region,
-            "AWS::AccountId",
-            Caller.DEFAULT_ACCOUNT,
-            "AWS::StackName",
-            "local",
-            "AWS::Partition",
-            "aws",
-            "AWS::URLSuffix",
-            "amazonaws.com");
+    this.parameters = parameters;
   }
 
   /** Replaces each function in a value with its result, or with {@link Node.Unresolved}. */
@@ -124,11 +112,11 @@ final class Intrinsics {
 
   private Node reference(String name, Node at) {
     Node resource = template.get("Resources").get(name);
-    String pseudoParameter = pseudoParameters.get(name);
+    Optional<String> given = parameters.get(name);
     if (name.equals("AWS::NoValue")) {
       return new Node.Absent(at.place());
-    } else if (pseudoParameter != null) {
-      return result(at, pseudoParameter);
+    } else if (name.startsWith("AWS::") && given.isPresent()) {
+      return result(at, given.get());
     } else if (template.get("Parameters").has(name)) {
       return parameter(name, at);
     } else if (Template.isTable(resource)) {
@@ -142,15 +130,21 @@ final class Intrinsics {
   private Node parameter(String name, Node at) {
     Node parameter = template.get("Parameters").get(name);
     String type = parameter.get("Type").or("String").text();
-    if (type.startsWith("AWS::SSM::Parameter::Value")) {
-      throw at.error("the value of the parameter '" + name + "' is in Systems Manager");
-    } else if (!parameter.has("Default")) {
-      throw at.error("the parameter '" + name + "' has no Default");
-    }
-    Node value = result(at, evaluate(parameter.get("Default")).text());
-    return type.equals("CommaDelimitedList") || type.startsWith("List<")
+    Node value = result(at, parameters.get(name).orElseGet(() -> defaultOf(name, type, at)));
+    return type.contains("CommaDelimitedList") || type.contains("List<")
         ? split(value, " *, *")
         : value;
+  }
+
+  private String defaultOf(String name, String type, Node at) {
+    Node parameter = template.get("Parameters").get(name);
+    String remedy = "Set it with --seed-parameter " + name + "=VALUE";
+    if (type.startsWith("AWS::SSM::Parameter::Value")) {
+      throw at.error("the value of the parameter '" + name + "' is in Systems Manager. " + remedy);
+    } else if (!parameter.has("Default")) {
+      throw at.error("the parameter '" + name + "' has no Default. " + remedy);
+    }
+    return evaluate(parameter.get("Default")).text();
   }
 
   private Node substitute(Node input) {

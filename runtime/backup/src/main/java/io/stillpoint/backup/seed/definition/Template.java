@@ -16,11 +16,11 @@ final class Template {
   private final Consumer<String> notes;
   private final Intrinsics intrinsics;
 
-  Template(Node root, String region, Consumer<String> notes) {
+  Template(Node root, Parameters parameters, Consumer<String> notes) {
     this.root = root;
-    this.region = region;
+    region = parameters.region();
     this.notes = notes;
-    intrinsics = new Intrinsics(root, region);
+    intrinsics = new Intrinsics(root, parameters);
   }
 
   static boolean isTable(Node resource) {

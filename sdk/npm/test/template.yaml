@@ -1,0 +1,7 @@
+Parameters:
+  Stage: {Type: String}
+Resources:
+  Orders:
+    Type: AWS::Serverless::SimpleTable
+    Properties:
+      TableName: !Sub ${AWS::StackName}-${Stage}
