@@ -1,5 +1,6 @@
 import os
 import subprocess
+import urllib.error
 import urllib.request
 from pathlib import Path
 
@@ -20,6 +21,7 @@ def endpoint():
         stdout=subprocess.PIPE,
         text=True,
     ) as server:
+        # Only the banner goes to stdout, so this pipe cannot fill up. pytest captures the warnings.
         for line in server.stdout:
             if line.startswith("  endpoint "):
                 yield line.split()[1]
@@ -31,7 +33,10 @@ def endpoint():
 def dynamodb(endpoint):
     """Resets the tables to the seed, and returns a boto3 resource."""
     headers = {"X-Amz-Target": "Stillpoint.Reset", "Content-Type": "application/x-amz-json-1.0"}
-    urllib.request.urlopen(urllib.request.Request(endpoint, b"{}", headers), timeout=60).close()
+    try:
+        urllib.request.urlopen(urllib.request.Request(endpoint, b"{}", headers), timeout=60).close()
+    except urllib.error.HTTPError as error:
+        pytest.fail(f"Cannot reset Stillpoint: {error.read().decode()}", pytrace=False)
     return boto3.resource(
         "dynamodb",
         endpoint_url=endpoint,

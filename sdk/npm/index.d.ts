@@ -7,7 +7,7 @@ export interface StartOptions {
   port?: number;
   /** How many milliseconds the start, or a reset, may take. By default, five minutes. */
   timeout?: number;
-  /** Receives each line that the server prints. By default, seed notes and warnings go to standard error. */
+  /** Receives each line that the server prints, including rejected requests. By default, only seed notes and faults appear. */
   log?: (line: string) => void;
 }
 

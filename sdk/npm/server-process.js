@@ -9,6 +9,8 @@ const { clearTimeout, setTimeout } = require('node:timers');
 const LAUNCHER = path.join(__dirname, 'bin', 'stillpoint');
 /** The line of the server's banner, which it prints once the seed is loaded. */
 const ENDPOINT_LINE = /^ {2}endpoint {2}(http\S+)$/;
+/** Progress, and errors that the test's own client receives. These lines would bury the results of a test run. */
+const ROUTINE_LINE = /^(Still starting |Created the empty table |Loaded \d|\S+ WARN Rejected )/;
 /** Longer than the server's own limit for stopping. */
 const STOP_TIMEOUT_MS = 30_000;
 const KEPT_LINES = 50;
@@ -38,7 +40,7 @@ class ServerProcess {
         log?.(line);
       });
     });
-    this.#read(child.stderr, log ?? ((line) => process.stderr.write(`${line}\n`)));
+    this.#read(child.stderr, log ?? printUnlessRoutine);
   }
 
   /** Returns the endpoint once the server is ready. Otherwise ends the server, and throws. */
@@ -82,6 +84,12 @@ class ServerProcess {
       this.#lastLines = [...this.#lastLines, line].slice(-KEPT_LINES);
       onLine(line);
     });
+  }
+}
+
+function printUnlessRoutine(line) {
+  if (!ROUTINE_LINE.test(line)) {
+    process.stderr.write(`${line}\n`);
   }
 }
 

@@ -1,5 +1,6 @@
 package io.stillpoint.system.interop;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.system.kill.ServerProcess;
@@ -43,7 +44,9 @@ class NpmPackageIT {
   @Test
   void vitestExamplePasses(@TempDir Path example) throws Exception {
     packed.run(example, "cp \"$root\"/examples/vitest/*.* .; " + INSTALL);
-    assertContains("2 passed", packed.run(example, "npm test"));
+    String output = packed.run(example, "npm test");
+    assertContains("2 passed", output);
+    assertFalse(output.contains("Loaded 1 item") || output.contains("Rejected"), output);
   }
 
   @Test

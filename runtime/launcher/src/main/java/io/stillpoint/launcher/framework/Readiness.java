@@ -198,7 +198,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
     try {
       while (!loading.isDone()) {
         requireActive();
-        progress.waitingFor("the seed; see job:list", ExitStatus.FAILED);
+        progress.waitingFor("the seed", ExitStatus.FAILED);
         loader.join(StartupProgress.POLL_INTERVAL.toMillis());
       }
       return loading.get();
