@@ -135,7 +135,7 @@ class DevelopmentServerIT {
   void logsHostileTextAsOneBoundedLine() throws Exception {
     call("Scan", "{'TableName':'Notes','Select':'a\\nb\\u001bc\\u2028d" + "e".repeat(5000) + "'}");
     String line = server.awaitError("Scan with status 400. ValidationException");
-    assertContains("a?b?c?d", line);
+    assertContains("a b c d", line);
     assertTrue(line.length() < 1200, line);
   }
 

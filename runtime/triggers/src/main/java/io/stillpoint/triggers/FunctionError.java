@@ -3,6 +3,7 @@ package io.stillpoint.triggers;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.server.audit.UntrustedText;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
@@ -57,15 +58,8 @@ record FunctionError(String type, String message) {
   }
 
   private static String sanitize(String text, Optional<String> token, int maxLength) {
-    String line =
-        token
-            .map(secret -> text.replace(secret, "***"))
-            .orElse(text)
-            .replaceAll("[\\p{Cc}\\p{Cf}\\p{Z}]+", " ")
-            .strip();
-    return line.codePointCount(0, line.length()) <= maxLength
-        ? line
-        : line.substring(0, line.offsetByCodePoints(0, maxLength)) + "...";
+    return UntrustedText.toLine(
+        token.map(secret -> text.replace(secret, "***")).orElse(text), maxLength);
   }
 
   /** Returns a line such as "TypeError: x is undefined", which is empty for {@link #NONE}. */

@@ -88,7 +88,7 @@ class OutcomeTest {
                 "{'errorType':'E','errorMessage':'a\\r\\n\\u001b\\u202es3cret "
                     + "x".repeat(999)
                     + "'}");
-    assertEquals("E: a *** " + "x".repeat(394) + "...", failed.error().summary());
+    assertEquals("E: a *** " + "x".repeat(391) + "...", failed.error().summary());
     assertEquals("it reported E", failed.reason());
   }
 }

@@ -1,7 +1,7 @@
 package io.stillpoint.http.server;
 
 import io.stillpoint.engine.request.Response;
-import java.util.regex.Pattern;
+import io.stillpoint.server.audit.UntrustedText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,9 +12,6 @@ import org.slf4j.LoggerFactory;
 final class RejectionLog {
   /** Outside the endpoint's logger hierarchy, so that it has its own rate limit. */
   private static final Logger LOG = LoggerFactory.getLogger("io.stillpoint.rejected");
-
-  /** What could begin another line, command the terminal or reverse the text. */
-  private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
 
   private static final int MAX_NAME_LENGTH = 64;
   private static final int MAX_REASON_LENGTH = 1000;
@@ -27,14 +24,9 @@ final class RejectionLog {
     if (reason != null) {
       LOG.warn(
           "Rejected {} with status {}. {}",
-          printable(requestName, MAX_NAME_LENGTH),
+          UntrustedText.toLine(requestName, MAX_NAME_LENGTH),
           response.status(),
-          printable(reason, MAX_REASON_LENGTH));
+          UntrustedText.toLine(reason, MAX_REASON_LENGTH));
     }
-  }
-
-  private static String printable(String text, int maxLength) {
-    String bounded = text.length() > maxLength ? text.substring(0, maxLength) + "..." : text;
-    return UNPRINTABLE.matcher(bounded).replaceAll("?");
   }
 }
