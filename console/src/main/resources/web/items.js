@@ -1,11 +1,11 @@
-// The item explorer. Each query is an entry of the browser's history, with its values in the state and not in the URL.
+// The item explorer. Each query is an entry of the browser's history, but its values are not in the URL.
 
 import { SignIn } from './dialogs.js';
 import * as format from './format.js';
 import { createTableButton } from './item-dialogs.js';
 import { Results, describe } from './item-results.js';
 import { NO_KEYS, QueryForm } from './query-form.js';
-import { currentUser, resources } from './store.js';
+import { currentUser, historyState, resources, saveHistoryState } from './store.js';
 import { Component, card, chip, el, empty, h, withData } from './ui.js';
 
 /**
@@ -27,10 +27,10 @@ class Explorer extends Component {
   hash = location.hash;
 
   /** @type {Visit} */
-  state = history.state ?? browse(this.props.initial);
+  state = historyState() ?? browse(this.props.initial);
 
   restore = () => {
-    if (location.hash === this.hash) this.setState(history.state ?? browse(this.props.initial));
+    if (location.hash === this.hash) this.setState(historyState() ?? browse(this.props.initial));
   };
 
   componentDidMount() {
@@ -44,14 +44,14 @@ class Explorer extends Component {
   /** @param {Partial<Visit>} change */
   run(change) {
     const visit = { ...this.state, ...change, page: 0 };
-    if (JSON.stringify(visit.query) === JSON.stringify(this.state.query)) history.replaceState(visit, '');
-    else history.pushState(visit, '');
+    if (JSON.stringify(visit.query) !== JSON.stringify(this.state.query)) history.pushState(null, '');
+    saveHistoryState(visit);
     this.setState(visit);
   }
 
   /** @param {Partial<Display>} change */
   display(change) {
-    if (location.hash === this.hash) history.replaceState({ ...(history.state ?? browse(this.state)), ...change }, '');
+    if (location.hash === this.hash) saveHistoryState({ ...(historyState() ?? browse(this.state)), ...change });
     this.setState(change);
   }
 

@@ -3,6 +3,8 @@
 import { Traffic } from './traffic.js';
 
 const SESSION_KEY = 'stillpoint.session';
+const HISTORY_KEY = 'stillpoint.history';
+const MAX_HISTORY_STATES = 100;
 const READ_TIMEOUT_MILLIS = 15_000;
 const ACTION_TIMEOUT_MILLIS = 120_000;
 const NOT_RESPONDING = 'The server is not responding.';
@@ -119,7 +121,20 @@ export function onChange(listener) {
 
 export const currentUser = () => resources.session.data?.user;
 
+const savedStates = () => JSON.parse(sessionStorage.getItem(HISTORY_KEY) ?? '{}');
+
+/** Returns what this session has saved for the current entry of the browser's history, if anything. */
+export const historyState = () => savedStates()[history.state];
+
+/** The entry itself gets only an ID, because a page cannot erase the history when its user signs out. */
+export function saveHistoryState(state) {
+  if (!history.state) history.replaceState(crypto.getRandomValues(new Uint32Array(2)).join('-'), '');
+  const latest = Object.entries({ ...savedStates(), [history.state]: state }).slice(-MAX_HISTORY_STATES);
+  sessionStorage.setItem(HISTORY_KEY, JSON.stringify(Object.fromEntries(latest)));
+}
+
 export async function signIn(token) {
+  sessionStorage.removeItem(HISTORY_KEY);
   sessionStorage.setItem(SESSION_KEY, (await post('sign-in', { token })).secret);
   await read('session');
 }
@@ -128,6 +143,7 @@ export async function signOut() {
   // Forget the session even if the server is unreachable.
   await Promise.allSettled([post('sign-out')]);
   sessionStorage.removeItem(SESSION_KEY);
+  sessionStorage.removeItem(HISTORY_KEY);
   await read('session');
 }
 

@@ -73,6 +73,7 @@ class ItemPagesIT {
   }
 
   @Test
+  @Tag("browser")
   void editsNestedItemByKeyboardAndKeepsPageAndFocus() throws Exception {
     browser.press("Table");
     // The stops are JSON, Open, Edit, Delete, Previous and Next.
@@ -160,6 +161,31 @@ class ItemPagesIT {
     assertEquals("order-107", browser.run("return document.querySelector('[name=key0]').value"));
     browser.run("history.back()");
     browser.awaitText("Items 51 to 55");
+  }
+
+  @Test
+  void signingOutForgetsQueries() throws Exception {
+    browser.type("[name=key0]", "order-107" + Keys.ENTER);
+    browser.awaitText("Items 1 to 1 ");
+    browser.click("Sign out");
+    browser.awaitText("Sign in to read items");
+    String kept = browser.run("return JSON.stringify([history.state, sessionStorage])").toString();
+    assertFalse(kept.contains("order-107"), kept);
+    browser.type("[name=token]", server.awaitOutput("#sign-in=(\\S+)") + Keys.ENTER);
+    browser.awaitText("Items 1 to 50");
+  }
+
+  @Test
+  void typingOverColoredTextReplacesIt() throws Exception {
+    edit("retyped", "'word':{'S':'old'}");
+    browser.keys(Keys.DOWN, Keys.END, Keys.LEFT.toString().repeat("'retyped',".length()));
+    browser.chord(Keys.SHIFT, Keys.DOWN.toString().repeat(3));
+    browser.keys("\"retyped\",\"word\":42}");
+    browser.chord(Keys.CONTROL, Keys.ENTER);
+    browser.awaitText("Item saved");
+    assertTrue(get("Samples", "retyped").contains("'word':{'N':'42'}"));
+    // Chromium may try to keep the old color; see docs/known-problems.md.
+    browser.errors().forEach(error -> assertTrue(error.contains("inline style"), error));
   }
 
   @Test
