@@ -131,7 +131,6 @@ public final class ShellSocket {
       if (server != null) {
         server.close();
       }
-
     } catch (IOException e) {
       LOG.warn("Cannot remove the shell socket: {}", e.getMessage());
     }

@@ -12,7 +12,6 @@ import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.server.config.Development;
 import io.stillpoint.triggers.admin.Triggers;
-import io.stillpoint.triggers.admin.Triggers.Definition;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;

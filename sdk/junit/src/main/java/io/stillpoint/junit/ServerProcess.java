@@ -55,7 +55,6 @@ final class ServerProcess implements AutoCloseable {
     Path folder = null;
     Process process = null;
     try {
-
       folder = Files.createTempDirectory("stillpoint-junit-").toAbsolutePath();
       unpack(folder);
       process = launch(folder);

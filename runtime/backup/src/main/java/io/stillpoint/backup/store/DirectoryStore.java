@@ -1,7 +1,6 @@
 package io.stillpoint.backup.store;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.backup.store.BackupStore.StoredObject;
 import io.stillpoint.support.config.Platform;
 import java.io.File;
 import java.io.IOException;

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * are in {@code data/}; the accessors describe the other subfolders.
  */
 public final class DataFolder implements AutoCloseable {
-
   private static final long LOCK_AND_LOG_BYTES = 64 << 10;
   private static final List<String> SUBFOLDERS =
       List.of("data", "etc", "deploy", "run", "log", "cache");

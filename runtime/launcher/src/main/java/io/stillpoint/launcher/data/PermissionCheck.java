@@ -18,7 +18,6 @@ import java.util.stream.Stream;
  * to one of the server's groups, as by Kubernetes' {@code fsGroup}. That group may write anywhere.
  */
 final class PermissionCheck {
-
   private static final int STICKY = 01000;
   private static final int SET_GROUP_ID = 02000;
 

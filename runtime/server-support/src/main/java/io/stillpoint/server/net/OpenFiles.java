@@ -10,7 +10,6 @@ import java.util.regex.Pattern;
  * the descriptors; the rest are reserved for the admin listener, databases, logs and the shell.
  */
 public final class OpenFiles {
-
   private static final Pattern SOFT_LIMIT = Pattern.compile("(?m)^Max open files +(\\d{1,9}) ");
 
   private OpenFiles() {}
