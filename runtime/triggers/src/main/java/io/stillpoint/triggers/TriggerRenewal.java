@@ -17,6 +17,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Moves triggers to the new streams of the tables that a reset has replaced (DEV-1). The old
@@ -26,6 +28,8 @@ import org.osgi.service.component.annotations.Reference;
     service = {},
     immediate = true)
 public final class TriggerRenewal implements ResetListener {
+  private static final Logger LOG = LoggerFactory.getLogger(TriggerRenewal.class);
+
   private final DevelopmentInstance instance;
   private final FeatureHost host;
   private final DeploymentStore store;
@@ -82,6 +86,11 @@ public final class TriggerRenewal implements ResetListener {
         String id = triggers.create(old.definition(), new Triggers.Start.TrimHorizon());
         lines.add(id + " replaces " + old.id() + ".");
       } catch (AdminException e) {
+        // Test harnesses do not show the response of a reset that succeeds.
+        LOG.warn(
+            "The reset has deleted {}. To keep a trigger, put its tables and stream in the seed. {}",
+            old.id(),
+            e.getMessage());
         lines.add("Deleted " + old.id() + ". " + e.getMessage());
       }
     }

@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 
 /** Starts servers with {@code --seed} and {@code --dev}. */
 @Tag("DEV-1")
@@ -174,6 +176,19 @@ class DevelopmentIT {
       assertEquals(seeded, onlyItem(sdk, "Orders"));
       sdk.executeStatement(update -> update.statement("UPDATE Orders SET n = 5 WHERE id = 'a'"));
       await("the trigger", () -> function.processed.contains(5L));
+
+      sdk.createTable(
+          table ->
+              table
+                  .tableName("Unseeded")
+                  .billingMode("PAY_PER_REQUEST")
+                  .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build())
+                  .attributeDefinitions(
+                      AttributeDefinition.builder().attributeName("id").attributeType("S").build())
+                  .streamSpecification(
+                      stream -> stream.streamEnabled(true).streamViewType("KEYS_ONLY")));
+      server.command("trigger:create Unseeded --url " + function.url() + "; dev:reset");
+      server.awaitOutput("(The reset has deleted trigger-.*'Unseeded')");
       server.stop();
     }
   }
