@@ -2,7 +2,6 @@ package io.stillpoint.launcher;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.support.concurrent.Threads;
-import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,10 +44,14 @@ record ParentProcess(ProcessHandle child, long pid) {
   }
 
   private static void exitAfterAny(List<ParentProcess> parents) {
-    while (Wait.pause(INTERVAL)) {
-      if (parents.stream().anyMatch(ParentProcess::hasEnded)) {
-        System.exit(ExitStatus.OK.code());
+    try {
+      while (parents.stream().noneMatch(ParentProcess::hasEnded)) {
+        // Wait needs the API bundle, which the launcher cannot load.
+        Thread.sleep(INTERVAL.toMillis());
       }
+      System.exit(ExitStatus.OK.code());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
