@@ -309,6 +309,7 @@ class PartiqlIT {
     SELECT * FROM Pql WHERE pk = 'p0' ORDER BY v | must be part of the primary key
     FROM Pql SET v = 1 | mandatory equality
     DELETE FROM Pql WHERE (pk = 'p0' AND sk = 0) = false | mandatory equality
+    SELECT * FROM Pql WHERE (v IS BAG) IS BAG | well formed
     SELECT * FROM Pql WHERE v IS COLOR | one of the types
     SELECT * FROM Pql WHERE v = 0e126 | Number overflow
     SELECT * FROM Pql.absent | does not have the specified index

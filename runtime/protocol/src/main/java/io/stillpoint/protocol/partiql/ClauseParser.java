@@ -28,7 +28,12 @@ record ClauseParser(Tokens tokens, ValueParser values) {
   private static final Set<String> CONDITION_FUNCTIONS = Set.of("SIZE");
   private static final Set<String> UPDATE_FUNCTIONS = Set.of("LIST_APPEND", "IF_NOT_EXISTS");
   private static final Pattern LIST_INDEX = Pattern.compile("[0-9]{1,9}");
-  private static final Set<String> WORD_OPERATORS = Set.of("IS", "IN", "NOT", "BETWEEN");
+
+  /**
+   * The words that can follow a condition. IS cannot: IS BAG repeats its operand three times, so
+   * nesting it would take exponential memory.
+   */
+  private static final Set<String> WORD_OPERATORS = Set.of("IN", "NOT", "BETWEEN");
 
   /** The DynamoDB types for each of PartiQL's type names. */
   private static final Map<String, List<String>> TYPES =
