@@ -157,14 +157,26 @@ final class AnyJsonParser implements ItemParser {
     if (object.get(partitionKey) == null) {
       if (object.get("DeleteRequest") != null) {
         throw new IllegalArgumentException("a DeleteRequest cannot be loaded into a new table");
-      } else if (object.get("PutRequest") instanceof Json.Obj request) {
-        object = request;
+      } else if (object.get("PutRequest") instanceof Json.Obj) {
+        object = unwrap(object, "PutRequest");
       }
     }
-    Json.Obj item =
-        isWrapper(object, partitionKey) ? new JsonFields(object).child("Item").object() : object;
+    Json.Obj item = isWrapper(object, partitionKey) ? unwrap(object, "Item") : object;
     Json.Obj typed = item.get(partitionKey) instanceof Json.Obj ? item : withTypes(item);
     return StoredItem.of(ImportTable.item(new Json.Obj(Map.of("Item", typed))));
+  }
+
+  /** Returns a wrapper's content. Only what the AWS tools put beside it may be left behind. */
+  private static Json.Obj unwrap(Json.Obj wrapper, String content) {
+    for (String name : wrapper.members().keySet()) {
+      if (!name.equals(content)
+          && wrapper.get(name) != null
+          && !name.equals("TableName")
+          && !OTHER_SCAN_MEMBERS.contains(name)) {
+        throw new IllegalArgumentException("'" + name + "' is outside the " + content);
+      }
+    }
+    return new JsonFields(wrapper).child(content).object();
   }
 
   private static Json.Obj parse(Bytes text, long firstLine) {

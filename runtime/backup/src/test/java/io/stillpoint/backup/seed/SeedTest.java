@@ -319,6 +319,11 @@ class SeedTest {
           a.json      | [{'id':'hush'}]                     | a.json: the seed defines no table 'a'
           Orders.json | [{'id':'a'},{~'id':hush}]           | invalid JSON or a repeated name on line 2
           Orders.json | [{'id':'a'},~{'id':'hushé'}]        | line 2: the text is neither UTF-8 nor UTF-16
+          Orders.json | {'id':{'S':'a','v':{'S':'hush'}}}   | Attribute 'id': A value has a member that is not a type
+          Orders.json | {'id':{'S':'a'},'v':{'L':[{'M':{'w':{'S':'3','hush':'4'}}}]}} | Attribute 'v': A value has
+          Orders.json | {'Item':{'id':{'S':'a'}},'v':{'S':'hush'}} | line 1: 'v' is outside the Item
+          a.json      | {'Orders':[{'PutRequest':{'Item':{'id':'a'},'v':'hush'}}]} | 'v' is outside the Item
+          a.json      | {'Orders':[{'PutRequest':{'Item':{'id':'a'}},'v':'hush'}]} | 'v' is outside the PutRequest
           Orders.yml  | Resources: {Orders: {Type: 'AWS::Serverless::SimpleTable'}} | is already defined in
           """)
   void refusesFileWithItsRealCause(String name, String text, String message) throws IOException {

@@ -75,7 +75,27 @@ public record ImportTable(
       throw e;
     }
     Parameters.checkSize(item);
+    if (line.get("Item") instanceof Json.Obj attributes) {
+      attributes.members().forEach(ImportTable::requireOnlyType);
+    }
     return item;
+  }
+
+  /** PutItem ignores unknown members, but in a file they are data behind a misplaced brace. */
+  private static void requireOnlyType(String attribute, Json value) {
+    if (!(value instanceof Json.Obj typed)) {
+      return;
+    }
+    if (typed.members().size() > 1
+        && typed.members().values().stream().filter(each -> !(each instanceof Json.Null)).count()
+            > 1) {
+      throw ServiceException.validation(
+          "Attribute '" + attribute + "': A value has a member that is not a type");
+    } else if (typed.get("M") instanceof Json.Obj map) {
+      map.members().values().forEach(member -> requireOnlyType(attribute, member));
+    } else if (typed.get("L") instanceof Json.Arr list) {
+      list.elements().forEach(element -> requireOnlyType(attribute, element));
+    }
   }
 
   /** Throws an error that names the attribute, which those of PutItem do not. */
