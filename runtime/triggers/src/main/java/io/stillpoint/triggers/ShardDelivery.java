@@ -292,7 +292,7 @@ final class ShardDelivery implements AutoCloseable {
   }
 
   private void report(State next, String reason) {
-    if (state.state() != next) {
+    if (state.state() != next && !context.catalog().isDeleted(trigger.id())) {
       LOG.warn("{} of table '{}': {}", trigger.id(), trigger.definition().table(), reason);
     }
     state = state.in(next, reason);

@@ -1,5 +1,6 @@
 package io.stillpoint.triggers;
 
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import io.stillpoint.engine.feature.DevelopmentInstance;
@@ -12,7 +13,9 @@ import io.stillpoint.triggers.admin.Triggers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -51,10 +54,21 @@ public final class TriggerRenewal implements ResetListener {
     instance.addListener(this);
   }
 
+  /** A trigger that outlived its stream would report lost records. */
+  @Override
+  public void beforeClearing(Set<TableId> tables) {
+    end(trigger -> tables.contains(trigger.table()));
+  }
+
+  /** Covers the tables that clients had deleted. */
   @Override
   public void afterClearing() {
+    end(trigger -> !hasTable(trigger) && !hasStream(trigger));
+  }
+
+  private void end(Predicate<Trigger> obsolete) {
     for (Trigger trigger : Trigger.allOf(store.known().content())) {
-      if (!hasTable(trigger) && !hasStream(trigger)) {
+      if (obsolete.test(trigger)) {
         triggers.delete(trigger.id());
         ended.add(trigger);
       }

@@ -308,6 +308,7 @@ public final class Seeder implements Seeds {
         host.registrations().stream().filter(table -> accounts.test(table.account())).toList();
     List<TableRegistration> old = visible.stream().filter(DevelopmentInstance::holds).toList();
     Set<TableId> ids = old.stream().map(TableRegistration::table).collect(Collectors.toSet());
+    development.listeners().forEach(listener -> listener.beforeClearing(ids));
     service
         .jobs()
         .active(job -> job.kind() != BackupJob.Kind.DELETE && ids.contains(job.table().id()))
