@@ -51,9 +51,11 @@ record SystemBackup(BackupContext context, BackupService service) {
             .data(sealed)
             .measure(Spaces.ITEMS, Deadline.after(MEASURE_TIMEOUT))
             .orElse(new SpaceSize(0, 0));
+    // The same for each attempt, but not for two tables that end in one millisecond.
+    int suffix = table.id().value().hashCode();
     BackupJob job =
         service
-            .withLocation(BackupJob.create(BackupJob.Kind.BACKUP, table, time, 0))
+            .withLocation(BackupJob.create(BackupJob.Kind.BACKUP, table, time, suffix))
             .with(Parameter.NAME, table.name() + BackupInfo.SYSTEM_SUFFIX);
     BackupInfo.Origin origin =
         new BackupInfo.Origin(

@@ -112,6 +112,16 @@ class DeletedTableRecoveryTest extends BackupFixture {
                 && server.service.continuous().list().isEmpty());
   }
 
+  /** Tables that are deleted in parallel often end in the same millisecond. */
+  @Test
+  void identifiesSystemBackupsByMoreThanTheirTime() {
+    deleteTable();
+    createTable();
+    deleteTable();
+    List<String> arns = values("BackupArn", server.client.ok("ListBackups", SYSTEM));
+    assertEquals(2, arns.stream().map(arn -> arn.replaceFirst(".*-", "")).distinct().count());
+  }
+
   @Test
   void leavesTableThatLosesItsRegistrationBeforeLastArchiving() {
     server.engine.setTransitionDelay(backend.storage(), Duration.ofSeconds(30));
