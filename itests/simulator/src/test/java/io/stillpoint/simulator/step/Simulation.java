@@ -111,7 +111,8 @@ public final class Simulation {
             "place.Orders",
             anyInstance().toString(),
             "streamShards",
-            Integer.toString(random.nextInt(1, 3)));
+            // Of two shards, one would get all of the schema's partition keys.
+            oneIn(2) ? "1" : "3");
     log("start %d servers of %s with %s", servers, name, settings);
     return new Site(
         this, new Deployment(name, servers, settings, network, new ObjectStore(), migrationSource));
