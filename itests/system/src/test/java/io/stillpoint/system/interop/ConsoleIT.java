@@ -158,7 +158,7 @@ class ConsoleIT {
       load.checkHistory();
     }
     admin.shell("backup:create", "Orders");
-    visit("Tables", "Backup age Orders pg Active");
+    visit("Tables", "Backup age Actions Orders pg Active");
     String job =
         new ObjectMapper()
             .readTree(admin.shell("backup:create", "Orders", "--rate", "5", "--no-wait", "--json"))
