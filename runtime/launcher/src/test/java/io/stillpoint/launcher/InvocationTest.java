@@ -47,8 +47,8 @@ class InvocationTest {
     assertCommand("help", "exec", "help");
     assertCommand("table:list --json", "table:list --json");
     assertCommand("table:list --json", "table:list", "--json");
-    assertCommand("table:describe \"two words\"", "table:describe", "two words");
-    assertCommand("a:b \"\\$x\\\"\\\\\"", "a:b", "$x\"\\");
+    assertCommand("table:describe 'two words'", "table:describe", "two words");
+    assertCommand("a:b '$x\"\\'", "a:b", "$x\"\\");
     assertCommand("a:b --port 1 --help", "exec", "a:b", "--port", "1", "--help");
     assertCommand("a:b c", "a:b", "--data", "d", "c");
   }

@@ -8,16 +8,20 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Quotes arguments for the server's Gogo shell. */
 public final class GogoSyntax {
   private GogoSyntax() {}
 
-  /** Quotes a word if Gogo would otherwise split or evaluate it. */
+  /**
+   * Quotes a word if Gogo would otherwise split or evaluate it. Double quotes would not do: within
+   * them, Gogo still expands braces, such as those of JSON.
+   */
   public static String quote(String word) {
-    return word.matches("[\\w@%+=:,./-]+")
+    return word.matches("(?!=$|null$)[\\w@+=:,./-]+")
         ? word
-        : '"' + word.replaceAll("[\\\\\"$]", "\\\\$0") + '"';
+        : "'" + word.replace("'", "'\\''") + "'";
   }
 
   /**
@@ -27,8 +31,8 @@ public final class GogoSyntax {
    * @throws LaunchException if a quote is open, or the line has a pipe or a redirection
    */
   static List<List<String>> split(String line) throws LaunchException {
-    // A word consists of parts: in double quotes, in single quotes, or bare.
-    String part = "\"((?:[^\"\\\\]++|\\\\.)*+)\"|'([^']*)'|([^\\s;\"'|&<>]++)";
+    // A word consists of parts: in double quotes, in single quotes, an escaped quote, or bare.
+    String part = "\"((?:[^\"\\\\]++|\\\\.)*+)\"|'([^']*)'|\\\\(')|([^\\s;\"'|&<>]++)";
     Matcher token = Pattern.compile("\\G\\s*(?:;|((?:" + part + ")++))").matcher(line + ";");
     List<List<String>> commands = new ArrayList<>();
     List<String> words = new ArrayList<>();
@@ -57,6 +61,6 @@ public final class GogoSyntax {
     String doubleQuoted = part.group(1);
     return doubleQuoted != null
         ? doubleQuoted.replaceAll("\\\\(.)", "$1")
-        : Objects.requireNonNullElseGet(part.group(2), () -> part.group(3));
+        : Stream.of(2, 3, 4).map(part::group).filter(Objects::nonNull).findFirst().orElseThrow();
   }
 }
