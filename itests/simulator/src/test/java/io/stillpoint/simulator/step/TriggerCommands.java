@@ -29,7 +29,7 @@ record TriggerCommands(Simulation simulation, Site site) {
 
   private static final String NO_INSERTS = "{\"eventName\":[\"MODIFY\",\"REMOVE\"]}";
 
-  /** Gives a table a trigger in place of the one that it has. */
+  /** Gives a table a trigger in place of the one that it has, and records to deliver. */
   void replace(LiveTable table) {
     table.trigger.ifPresent(old -> simulation.prepare(() -> delete(old.id(), old.url())));
     boolean filtered = simulation.random().nextBoolean();
@@ -58,6 +58,10 @@ record TriggerCommands(Simulation simulation, Site site) {
         reply.succeeded()
             ? Optional.of(new LiveTable.Trigger(reply.value(), definition.url(), simulation.now()))
             : Optional.empty();
+    // The plan's own writes are too sparse to fill a batch, or to keep several shards busy.
+    for (int left = simulation.random().nextInt(40); left > 0; left--) {
+      new Clients(simulation, site).write(table);
+    }
   }
 
   private void delete(String id, String url) {
