@@ -19,7 +19,7 @@ public final class GogoSyntax {
    * them, Gogo still expands braces, such as those of JSON.
    */
   public static String quote(String word) {
-    return word.matches("(?!=$|null$)[\\w@+=:,./-]+")
+    return word.matches("(?!=|null$)[\\w@+=:,./-]+")
         ? word
         : "'" + word.replace("'", "'\\''") + "'";
   }
