@@ -92,7 +92,9 @@ test('a server with much output starts, and ends with its killed parent', async 
 });
 
 test("the command's server ends with a killed npx", async () => {
-  const npx = spawn('npx', ['--no', '--', 'stillpoint', '--dev', '--port=0', '--admin-port=0']);
+  const npx = spawn('npx', ['--no', '--', 'stillpoint', '--dev', '--port=0', '--admin-port=0'], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   const banner = {};
   for await (const line of createInterface({ input: npx.stdout })) {
     const [name, value] = line.trim().split(/ +/);
