@@ -93,6 +93,7 @@ test('a server with much output starts, and ends with its killed parent', async 
 
 test("the command's server ends with a killed npx", async () => {
   const npx = spawn('npx', ['--no', '--', 'stillpoint', '--dev', '--port=0', '--admin-port=0'], {
+    env: { ...process.env, STILLPOINT_DATABASE: undefined },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const banner = {};
