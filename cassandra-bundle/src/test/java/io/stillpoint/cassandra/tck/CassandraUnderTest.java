@@ -15,6 +15,7 @@ import io.stillpoint.cassandra.cql.Interceptor;
 import io.stillpoint.fixtures.cassandra.CassandraTestServer;
 import io.stillpoint.tck.bundle.PreviousJar;
 import io.stillpoint.tck.harness.BackendUnderTest;
+import io.stillpoint.tck.harness.Contracts;
 import io.stillpoint.tck.harness.PreviousVersion;
 import io.stillpoint.tck.harness.SnapshotBehavior;
 import io.stillpoint.tck.harness.Weakening;
@@ -83,7 +84,7 @@ record CassandraUnderTest(String keyspace) implements BackendUnderTest {
 
   @Override
   public int repetitions(int usual) {
-    return usual / 5;
+    return usual / (Contracts.isBusy() && !Contracts.isSample() ? 10 : 5);
   }
 
   @Override

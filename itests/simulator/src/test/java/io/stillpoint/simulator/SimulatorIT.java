@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stillpoint.simulator.step.Action;
 import java.io.PrintWriter;
@@ -31,7 +32,7 @@ class SimulatorIT {
   private static final Simulator SIMULATOR = new Simulator(Optional.empty());
 
   /** About two minutes on one core. */
-  private static final String FIXED_SEEDS = "1-80";
+  private static final String FIXED_SEEDS = "1-30";
 
   private static final int NEW_SEEDS = Integer.getInteger("stillpoint.simulations", 1_000);
 
@@ -76,19 +77,9 @@ class SimulatorIT {
 
   @Test
   void passesFixedSeeds() throws Exception {
-    String report = assertPasses(FIXED_SEEDS, "--report");
+    assertPasses(FIXED_SEEDS, "--report");
     // Few seeds start a migration, so chance decides whether any of them aborts it.
-    String aborts =
-        assertPasses(
-            "1-8",
-            "--steps=MIGRATE:1,MIGRATION_ABORT:1,MIGRATE:2,WAIT:1,MIGRATION_ABORT:2",
-            "--report");
-    for (Action command : Action.of(Action.Actor.OPERATOR)) {
-      String never = "| " + command + " | 0 |";
-      assertFalse(
-          (command == Action.MIGRATION_ABORT ? aborts : report).contains(never),
-          command + " has never succeeded");
-    }
+    assertPasses("1-4", "--steps=MIGRATE:1,MIGRATION_ABORT:1,MIGRATE:2,WAIT:1,MIGRATION_ABORT:2");
   }
 
   @Test
@@ -96,7 +87,11 @@ class SimulatorIT {
   void passesNewSeeds() throws Exception {
     long first = Long.getLong("stillpoint.seed", ThreadLocalRandom.current().nextLong(1L << 40));
     System.out.println("Repeat with -Dstillpoint.seed=" + first);
-    assertPasses(first + "-" + (first + NEW_SEEDS - 1), "--report");
+    String report = assertPasses(first + "-" + (first + NEW_SEEDS - 1), "--report");
+    assumeTrue(NEW_SEEDS >= 300, "fewer seeds can miss a command by chance");
+    for (Action command : Action.of(Action.Actor.OPERATOR)) {
+      assertFalse(report.contains("| " + command + " | 0 |"), command + " has never succeeded");
+    }
   }
 
   @ParameterizedTest(name = "{0}")

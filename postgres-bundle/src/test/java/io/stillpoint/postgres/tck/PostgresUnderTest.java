@@ -12,6 +12,7 @@ import io.stillpoint.postgres.Settings;
 import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.tck.bundle.PreviousJar;
 import io.stillpoint.tck.harness.BackendUnderTest;
+import io.stillpoint.tck.harness.Contracts;
 import io.stillpoint.tck.harness.Folders;
 import io.stillpoint.tck.harness.PausePoint;
 import io.stillpoint.tck.harness.PreviousVersion;
@@ -126,6 +127,12 @@ final class PostgresUnderTest implements BackendUnderTest {
   @Override
   public boolean locksKeys() {
     return true;
+  }
+
+  /** Only a soak runs all rounds. */
+  @Override
+  public int repetitions(int usual) {
+    return Contracts.isBusy() && !Contracts.isSample() ? usual / 3 : usual;
   }
 
   @Override

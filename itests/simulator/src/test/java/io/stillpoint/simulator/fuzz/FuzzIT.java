@@ -57,6 +57,8 @@ class FuzzIT {
                 "com.code_intelligence.jazzer.Jazzer",
                 "--target_class=" + FuzzTarget.class.getName(),
                 "--target_args=" + target,
+                // Only a search needs instrumentation, which takes most of a replay's time.
+                "--hooks=" + (SECONDS > 0),
                 "--instrumentation_includes=" + GUIDING_CODE,
                 "--custom_hook_includes=" + GUIDING_CODE,
                 "-timeout=" + HANG_SECONDS,

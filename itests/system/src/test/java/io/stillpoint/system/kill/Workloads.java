@@ -101,11 +101,13 @@ public final class Workloads {
 
   static void await(String what, Duration timeout, Callable<Boolean> state) throws Exception {
     long end = System.nanoTime() + timeout.toNanos();
-    while (!state.call()) {
+    for (long asked = System.nanoTime(); !state.call(); asked = System.nanoTime()) {
       if (System.nanoTime() - end > 0) {
         throw new AssertionError("waited " + timeout + " for: " + what);
       }
-      LockSupport.parkNanos(POLL_NANOS);
+      // A condition that runs a command starts a JVM, and would otherwise occupy a processor.
+      long pause = Math.min(3 * (System.nanoTime() - asked), TimeUnit.SECONDS.toNanos(1));
+      LockSupport.parkNanos(Math.max(POLL_NANOS, pause));
     }
   }
 
