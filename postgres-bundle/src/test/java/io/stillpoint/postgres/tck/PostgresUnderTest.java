@@ -129,10 +129,10 @@ final class PostgresUnderTest implements BackendUnderTest {
     return true;
   }
 
-  /** Only a soak runs all rounds. */
+  /** Only a soak runs all rounds, and the largest sizes. */
   @Override
   public int repetitions(int usual) {
-    return Contracts.isBusy() && !Contracts.isSample() ? usual / 3 : usual;
+    return Contracts.isBusy() && !Contracts.isSample() ? Math.max(1, usual / 3) : usual;
   }
 
   @Override
