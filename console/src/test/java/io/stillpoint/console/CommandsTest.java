@@ -77,6 +77,15 @@ class CommandsTest {
   }
 
   @Test
+  void listsEverydayCommandsFirstAndOnlyOnce() {
+    List<String> sections = List.of(shell.run("help").split("\n\n", -1));
+    assertTrue(sections.get(0).startsWith("EVERYDAY COMMANDS"), sections.get(0));
+    assertTrue(sections.get(0).contains("\nhealth:check "), sections.get(0));
+    assertFalse(sections.get(1).contains("\nhealth:check "), sections.get(1));
+    assertTrue(sections.get(1).contains("\ncontract:run "), sections.get(1));
+  }
+
+  @Test
   void everyCommandIsAPrototypeServiceThatOutlivesTheEngine() throws IOException {
     Set<String> names = new HashSet<>();
     for (Class<? extends ShellCommand> type : TestShell.COMMANDS) {

@@ -1,6 +1,7 @@
 package io.stillpoint.console.command;
 
 import io.stillpoint.console.output.TextTable;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -14,6 +15,24 @@ import picocli.CommandLine.Parameters;
 @CommandName("help")
 @Command(header = "Lists the commands, or explains one.", footer = "  help table:list")
 public final class Help extends ReadOnlyCommand {
+  /** The commands that lead the list, in this order. */
+  private static final List<String> EVERYDAY =
+      List.of(
+          "health:check",
+          "server:list",
+          "backend:list",
+          "table:list",
+          "table:describe",
+          "top",
+          "job:list",
+          "backup:create",
+          "backup:list",
+          "backup:restore",
+          "key:create",
+          "key:revoke",
+          "setting:list",
+          "setting:set");
+
   @Reference Shell shell;
 
   @Parameters(arity = "0..1", paramLabel = "COMMAND", description = "The command to explain.")
@@ -24,12 +43,20 @@ public final class Help extends ReadOnlyCommand {
     if (command != null) {
       return shell.executeAs(invoker(), command, "--help");
     }
-    TextTable table = new TextTable("COMMAND", "DESCRIPTION");
-    for (String name : shell.visibleCommandNames()) {
+    List<String> all = shell.visibleCommandNames();
+    List<String> everyday = EVERYDAY.stream().filter(all::contains).toList();
+    List<String> others = all.stream().filter(name -> !EVERYDAY.contains(name)).toList();
+    return TextTable.join(list("EVERYDAY COMMANDS", everyday), list("OTHER COMMANDS", others))
+        + "\n\nRun COMMAND --help for options and examples, or 'exit' to leave the shell.";
+  }
+
+  private TextTable list(String heading, List<String> names) {
+    TextTable table = new TextTable(heading, "DESCRIPTION");
+    for (String name : names) {
       CommandLine.Help usage = shell.withParser(name, CommandLine::getHelp);
       table.row(shortSynopsis(usage), usage.header());
     }
-    return table + "\n\nRun COMMAND --help for options and examples, or 'exit' to leave the shell.";
+    return table;
   }
 
   /** Omits optional options, which would make the list wider than a terminal. */
