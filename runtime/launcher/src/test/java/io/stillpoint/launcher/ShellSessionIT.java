@@ -23,15 +23,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that docs/operating/shell.md lists every command and matches the real output. Run
- * itests/bench/shell-session to regenerate the guide.
+ * Replays the recorded session in shell-session.txt, from which docs/operating/shell.md quotes. Run
+ * itests/bench/shell-session to record it again.
  */
 @Tag("OPS-1")
 class ShellSessionIT {
   private static final String PROMPT = "    stillpoint> ";
   private static final String BACKGROUND_PROMPT = "    $ bin/stillpoint ";
 
-  /** The guide's placeholder for the session's temporary folder. */
+  /** The recording's placeholder for the session's temporary folder. */
   private static final String FOLDER = "/srv/stillpoint";
 
   private static final int ITEMS = 30;
@@ -40,15 +40,13 @@ class ShellSessionIT {
 
   private Installation stillpoint;
   private String realFolder;
-  private List<String> document;
+  private List<String> recording;
 
   @BeforeEach
-  void readGuide() throws IOException {
+  void readRecording() throws IOException {
     stillpoint = Installation.built(folder);
     realFolder = folder.toRealPath().toString();
-    document =
-        Files.readAllLines(
-            stillpoint.script().resolve("../../docs/operating/shell.md").normalize());
+    recording = Files.readAllLines(Path.of("src/test/resources/shell-session.txt"));
   }
 
   @AfterEach
@@ -57,7 +55,7 @@ class ShellSessionIT {
   }
 
   /**
-   * A command in the guide and its recorded output.
+   * A command in the recording and its recorded output.
    *
    * @param background whether the command keeps running in another terminal
    */
@@ -67,7 +65,7 @@ class ShellSessionIT {
     List<Step> steps = new ArrayList<>();
     // Skip Tab completion examples: those lines were never executed.
     boolean inCompletion = false;
-    for (String line : document) {
+    for (String line : recording) {
       if (line.endsWith("[Tab]") || !line.startsWith("    ")) {
         inCompletion = line.endsWith("[Tab]");
       } else if (!inCompletion && line.startsWith(PROMPT)) {
@@ -82,7 +80,7 @@ class ShellSessionIT {
   }
 
   @Test
-  void guideListsEveryCommand() throws Exception {
+  void recordingListsEveryCommand() throws Exception {
     Set<String> listed =
         steps().stream()
             .flatMap(
@@ -93,13 +91,22 @@ class ShellSessionIT {
     Set<String> missing = registeredCommands();
     assertTrue(missing.size() > 15, () -> "the console's commands: " + missing);
     missing.removeAll(listed);
-    assertEquals(Set.of(), missing, "missing from the guide; run itests/bench/shell-session");
-    assertTrue(
-        document.stream().anyMatch(line -> line.endsWith("[Tab]")),
-        "the guide shows Tab completion");
+    assertEquals(Set.of(), missing, "missing from the recording; run itests/bench/shell-session");
   }
 
-  /** The guide leaves out some commands, such as those that print a secret. */
+  @Test
+  void guideQuotesRecording() throws IOException {
+    List<String> recorded = recording.stream().map(this::normalize).toList();
+    Path guide = stillpoint.script().resolve("../../docs/operating/shell.md").normalize();
+    assertEquals(
+        List.of(),
+        Files.readAllLines(guide).stream()
+            .filter(line -> line.startsWith("    ") && !recorded.contains(normalize(line)))
+            .toList(),
+        "lines of the guide that are not in shell-session.txt");
+  }
+
+  /** The recording leaves out some commands, such as those that print a secret. */
   @Test
   void commandsWithoutExamplePrintTheirReference() throws Exception {
     Set<String> withoutExample = registeredCommands();
@@ -168,7 +175,7 @@ class ShellSessionIT {
   }
 
   @Test
-  void outputMatchesGuide() throws Exception {
+  void outputMatchesRecording() throws Exception {
     serveMusic();
     for (Step step : steps()) {
       String line = step.line().replace(FOLDER, realFolder);
@@ -208,7 +215,7 @@ class ShellSessionIT {
   /** Masks what varies between runs, such as numbers, units, the folder and column widths. */
   private String normalize(String line) {
     return line.replace(realFolder, FOLDER)
-        .replaceAll("\\d{14}-\\p{XDigit}{8}", "ID")
+        .replaceAll("\\d{14}-\\p{XDigit}{8}|[-\\p{XDigit}]{36}", "ID")
         .replaceAll("\\d[\\d.,]*", "0")
         .replaceAll("\\s+", " ")
         .replace("0 ms", "0 s")
@@ -218,7 +225,7 @@ class ShellSessionIT {
         .strip();
   }
 
-  /** Configures the instance that the guide uses as the swap target. */
+  /** Configures the instance that the recording uses as the swap target. */
   private void addArchive() throws Exception {
     Files.writeString(
         folder.resolve("d/etc/io.stillpoint.sqlite-archive.cfg"),
