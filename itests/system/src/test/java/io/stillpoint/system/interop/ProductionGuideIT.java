@@ -1,5 +1,6 @@
 package io.stillpoint.system.interop;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.fixtures.postgres.Ports;
@@ -21,7 +22,7 @@ class ProductionGuideIT {
   private static final Path ROOT = Path.of(System.getProperty("stillpoint.root"));
 
   @Test
-  void installsAndServesSignedRequestsOverTls(@TempDir Path folder) throws Exception {
+  void installsTwoServersWithTlsAndRecoversFromTheirBackups(@TempDir Path folder) throws Exception {
     try (DirectoryStream<Path> archives =
         Files.newDirectoryStream(ROOT.resolve("runtime/launcher/target"), "*.tar.gz")) {
       for (Path archive : archives) {
@@ -30,6 +31,7 @@ class ProductionGuideIT {
     }
     String port = Integer.toString(Ports.free());
     String database = TestServer.createDatabase();
+    String emptyDatabase = TestServer.createDatabase();
     String script =
         Pattern.compile("(?s)```sh\n(.*?)```")
             .matcher(Files.readString(ROOT.resolve("docs/operating/production.md")))
@@ -38,7 +40,8 @@ class ProductionGuideIT {
             .collect(Collectors.joining())
             .replace(":8000", ":" + port)
             .replaceAll("\\b8001", Integer.toString(Ports.free()))
-            .replace("app@db/tables", "postgres@127.0.0.1:" + TestServer.port() + "/" + database)
+            .replace("app@db/tables", address(database))
+            .replace("app@db/rebuilt", address(emptyDatabase))
             .replace("0.0.0.0", "127.0.0.1");
     Path output = folder.resolve("output");
     ProcessBuilder builder =
@@ -51,13 +54,20 @@ class ProductionGuideIT {
     builder.environment().put("DB_PASSWORD", "unused");
     Process shell = builder.start();
     try {
-      boolean succeeded = shell.waitFor(3, TimeUnit.MINUTES) && shell.exitValue() == 0;
+      boolean succeeded = shell.waitFor(6, TimeUnit.MINUTES) && shell.exitValue() == 0;
       String text = Files.readString(output);
-      assertTrue(succeeded && text.contains("Nina Simone"), text);
+      assertTrue(succeeded, text);
+      // Each server, the restored table and the rebuilt deployment return the item.
+      assertEquals(4, text.lines().filter(line -> line.contains("Nina Simone")).count(), text);
     } finally {
       shell.descendants().forEach(ProcessHandle::destroyForcibly);
       shell.destroyForcibly();
       TestServer.dropDatabase(database);
+      TestServer.dropDatabase(emptyDatabase);
     }
+  }
+
+  private static String address(String database) {
+    return "postgres@127.0.0.1:" + TestServer.port() + "/" + database;
   }
 }
