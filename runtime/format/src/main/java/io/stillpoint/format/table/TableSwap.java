@@ -4,7 +4,7 @@ import java.util.Objects;
 
 /**
  * The swap state stored in a table's definition. During a swap, both instances hold the table under
- * the same ID, and each copy records its own role. See docs/operating/swap.md.
+ * the same ID, and each copy records its own role. See docs/internals/swap.md.
  *
  * @param id the swap ID
  * @param cutoverNumber in role MOVED, the cutover that retired this copy. In role COPY, the only

@@ -2,7 +2,7 @@ package io.stillpoint.engine.table.swap;
 
 /**
  * The milestones of a swap, in order. Tests inject writes and crashes after each one. See
- * docs/operating/swap.md.
+ * docs/internals/swap.md.
  */
 public enum SwapStep {
   /** Every write to the source now records dirty keys. */
