@@ -14,6 +14,7 @@ import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.DatabaseException;
 import io.stillpoint.postgres.database.DatabasePairing;
 import io.stillpoint.postgres.database.DatabaseSetup;
+import io.stillpoint.postgres.database.OutdatedSchemaException;
 import io.stillpoint.postgres.database.PrimaryMark;
 import io.stillpoint.postgres.snapshot.PostgresSnapshots;
 import io.stillpoint.postgres.snapshot.StepListener;
@@ -153,7 +154,12 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
     if (settings.catalog() == null) {
       try (Database database =
           Database.open(
-              settings.instance(), settings.address(), settings.connections(), mark, dataPrimary)) {
+              settings.instance(),
+              settings.address(),
+              settings.connections(),
+              mark,
+              dataPrimary,
+              this::upgradeRefusal)) {
         DatabasePairing.requireUnpaired(database, settings.address().location());
         serve(new Databases(database, database, steps::beforeDrop));
       }
@@ -166,14 +172,16 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
                   settings.catalog(),
                   settings.catalogConnections(),
                   mark,
-                  catalogPrimary);
+                  catalogPrimary,
+                  this::upgradeRefusal);
           Database data =
               Database.open(
                   settings.instance(),
                   settings.address(),
                   settings.connections(),
                   null,
-                  dataPrimary)) {
+                  dataPrimary,
+                  this::upgradeRefusal)) {
         DatabasePairing.pairOrVerify(
             catalog, settings.catalog().location(), data, settings.address().location());
         serve(new Databases(catalog, data, steps::beforeDrop));
@@ -195,8 +203,8 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
   }
 
   /**
-   * Reports outages and relays notifications until the instance is closed or must recreate its
-   * schema. Calls are still attempted during an outage.
+   * Reports outages and relays notifications until the instance is closed or must recreate or
+   * upgrade its schema. Calls are still attempted during an outage.
    */
   private void monitor(Databases databases) {
     boolean wasUnavailable = false;
@@ -215,6 +223,9 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
       DatabaseException outage = databases.checkOutage();
       if (outage != null) {
         reportFailure(outage);
+        if (outage instanceof OutdatedSchemaException) {
+          return;
+        }
       } else {
         String refusal = databases.refusal().orElse(null);
         if (wasUnavailable || !Objects.equals(refusal, reportedRefusal)) {

@@ -31,6 +31,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  backend:update ./acme-1.1.jar",
       "  backend:update sqlite",
+      "  backend:update postgres --upgrade-schema",
       "  backend:update acme --unpin"
     })
 public final class BackendUpdate extends PluginCommand {
@@ -41,7 +42,7 @@ public final class BackendUpdate extends PluginCommand {
       paramLabel = "BACKEND",
       description =
           JarOptions.LOCATIONS
-              + " Or, for only this server, the name of a backend whose jar was replaced in place.")
+              + " Or, for only this server, the name of a backend whose jar was replaced in place, or that waits for --upgrade-schema.")
   String backendOrJar;
 
   @Option(names = "--discard", description = "Proceed even if in-memory tables will be lost.")

@@ -90,7 +90,7 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Connects to a database, migrates its schema, takes the membership lock and opens the pool.
+   * Connects to a database, creates a missing schema, takes the membership lock and opens the pool.
    *
    * @param mark the record, outside the database, of the highest epoch issued. If it is null,
    *     tokens issued before a restore may remain valid.
@@ -104,8 +104,20 @@ public final class Database implements AutoCloseable {
       @Nullable EpochMark mark,
       PrimaryMark primary)
       throws DatabaseException {
+    return open(instance, address, connections, mark, primary, UpgradeGate.CLOSED);
+  }
+
+  /** Like the other {@code open}, and migrates an older schema if the gate allows that. */
+  public static Database open(
+      String instance,
+      Address address,
+      int connections,
+      @Nullable EpochMark mark,
+      PrimaryMark primary,
+      UpgradeGate gate)
+      throws DatabaseException {
     DatabaseWatch watch = new DatabaseWatch(address);
-    ConnectionFactory factory = DatabaseSetup.prepare(instance, address, primary, watch);
+    ConnectionFactory factory = DatabaseSetup.prepare(instance, address, primary, watch, gate);
     HikariConfig config = new HikariConfig();
     config.setDataSource(factory);
     config.setPoolName("stillpoint-postgres-" + instance);

@@ -5,7 +5,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Signals that a database is unreachable or unusable. The message is shown to operators. */
-public final class DatabaseException extends Exception {
+public sealed class DatabaseException extends Exception permits OutdatedSchemaException {
   private static final long serialVersionUID = 1L;
 
   private final boolean unavailable;

@@ -18,7 +18,7 @@ public final class DatabaseSetup {
    * Finds the primary, checks it and migrates its schema. Returns the source of its connections.
    */
   static ConnectionFactory prepare(
-      String instance, Address address, PrimaryMark primary, DatabaseWatch watch)
+      String instance, Address address, PrimaryMark primary, DatabaseWatch watch, UpgradeGate gate)
       throws DatabaseException {
     ConnectionFactory factory = findPrimary(instance, address, primary);
     SessionPooling.require(factory, address);
@@ -26,7 +26,7 @@ public final class DatabaseSetup {
       connection.setNetworkTimeout(Runnable::run, SETUP_TIMEOUT_MILLIS);
       requireUsable(connection, address);
       watch.prepareToCommit(connection);
-      Migrations.apply(connection, address);
+      Migrations.apply(connection, address, gate);
       return factory;
     } catch (SQLException e) {
       throw SqlErrors.connectionFailure(e, address);

@@ -290,13 +290,16 @@ public final class MembershipLock implements AutoCloseable {
   /** Keeps this server from a dump in another format that was restored while it was running. */
   private void requireReadable(Connection candidate) throws SQLException, DatabaseException {
     try {
-      if (Migrations.readableVersion(candidate, address) == Migrations.NO_VERSION) {
+      int version = Migrations.readableVersion(candidate, address);
+      if (version == Migrations.NO_VERSION) {
         throw new DatabaseException(
             "The "
                 + address.location()
                 + " has no format number, as during a restore. The instance reconnects automatically.",
             true,
             null);
+      } else if (version < Migrations.latestVersion()) {
+        throw new OutdatedSchemaException(address, version);
       }
     } catch (DatabaseException e) {
       factory.restrictPool(null);

@@ -133,10 +133,11 @@ final class Migrations {
    * Upgrades the schema to {@link #latestVersion}, creating it if necessary.
    *
    * @throws DatabaseException if the schema has an unsupported version or belongs to another
-   *     application
+   *     application, or if the gate refuses its upgrade
    */
-  static void apply(Connection connection, Address address) throws SQLException, DatabaseException {
-    apply(connection, address, ALL);
+  static void apply(Connection connection, Address address, UpgradeGate gate)
+      throws SQLException, DatabaseException {
+    apply(connection, address, ALL, gate);
     installItemsFunction(connection, address);
   }
 
@@ -162,9 +163,11 @@ final class Migrations {
     }
   }
 
-  static void apply(Connection connection, Address address, List<Migration> migrations)
+  static void apply(
+      Connection connection, Address address, List<Migration> migrations, UpgradeGate gate)
       throws SQLException, DatabaseException {
-
+    int target = migrations.get(migrations.size() - 1).version();
+    boolean begun = false;
     for (Migration migration : migrations) {
       connection.setAutoCommit(false);
       try (Statement statement = connection.createStatement()) {
@@ -173,6 +176,10 @@ final class Migrations {
         initializeSchema(connection, statement, address);
         int current = readableVersion(connection, address, migrations);
         if (current < migration.version()) {
+          if (!begun && current != NO_VERSION) {
+            requireConsent(gate, current, target);
+          }
+          begun = true;
           for (String sql : migration.statements()) {
             statement.execute(sql);
           }
@@ -185,6 +192,15 @@ final class Migrations {
       } finally {
         connection.setAutoCommit(true);
       }
+    }
+  }
+
+  /** A refusal counts as an outage, so that a starting server waits for the confirmation. */
+  private static void requireConsent(UpgradeGate gate, int stored, int target)
+      throws DatabaseException {
+    Optional<String> refusal = gate.refusal(stored, target);
+    if (refusal.isPresent()) {
+      throw new DatabaseException(refusal.get(), true, null);
     }
   }
 

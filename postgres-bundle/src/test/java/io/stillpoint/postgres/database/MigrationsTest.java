@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -102,15 +103,33 @@ class MigrationsTest {
 
   @Test
   @Tag("RT-12")
-  void appliesOnlyTheMissingMigration() throws Exception {
+  @Tag("RT-14")
+  void appliesOnlyTheMissingMigrationAndOnlyWithConsent() throws Exception {
     Migration create = new Migration(10, List.of("CREATE TABLE a AS SELECT 1 AS n"));
     Migration change = new Migration(11, List.of("UPDATE a SET n = n + 1"));
     try (Connection connection = TestServer.connect(name)) {
       connection.setSchema("stillpoint");
-      Migrations.apply(connection, TestAddresses.of(name), List.of(create));
-      Migrations.apply(connection, TestAddresses.of(name), List.of(create, change));
-      Migrations.apply(connection, TestAddresses.of(name), List.of(create, change));
+      Address address = TestAddresses.of(name);
+      List<Migration> both = List.of(create, change);
+      Migrations.apply(connection, address, List.of(create), UpgradeGate.CLOSED);
+      assertThrows(
+          DatabaseException.class,
+          () -> Migrations.apply(connection, address, both, UpgradeGate.CLOSED));
+      assertEquals(10, version("stillpoint"));
+      Migrations.apply(connection, address, both, (stored, target) -> Optional.empty());
+      Migrations.apply(connection, address, both, UpgradeGate.CLOSED);
       assertEquals("2", Sql.queryText(connection, "SELECT n FROM a"));
+    }
+    assertEquals(11, version("stillpoint"));
+  }
+
+  @Test
+  @Tag("RT-14")
+  void createsTheLatestSchemaWithoutConsent() throws Exception {
+    List<Migration> both = List.of(new Migration(10, List.of()), new Migration(11, List.of()));
+    try (Connection connection = TestServer.connect(name)) {
+      connection.setSchema("stillpoint");
+      Migrations.apply(connection, TestAddresses.of(name), both, UpgradeGate.CLOSED);
     }
     assertEquals(11, version("stillpoint"));
   }

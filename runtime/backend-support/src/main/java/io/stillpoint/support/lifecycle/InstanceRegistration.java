@@ -3,6 +3,7 @@ package io.stillpoint.support.lifecycle;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.backend.OnlineCopy;
+import io.stillpoint.api.backend.SchemaConsent;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -146,12 +148,24 @@ public final class InstanceRegistration implements AutoCloseable {
   }
 
   private final class Listener extends EvidenceListener {
+    private final BundleContext context;
     private final boolean mayOpen;
     private long changeCount;
 
     Listener(BundleContext context, String name, boolean mayOpen) {
       super(context, name);
+      this.context = context;
       this.mayOpen = mayOpen;
+    }
+
+    @Override
+    public Optional<String> upgradeRefusal(String location, int stored, int target) {
+      return Optional.ofNullable(context.getServiceReference(SchemaConsent.class))
+          .map(context::getService)
+          .map(consent -> consent.upgradeRefusal(location, stored, target))
+          .orElse(
+              Optional.of(
+                  "The schema needs an upgrade, and the plugin manager is not running yet."));
     }
 
     @Override

@@ -51,6 +51,7 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
   private volatile String unavailableReason = "it is connecting";
   private @Nullable String lastLoggedReason;
   private volatile boolean creationRefused;
+  private volatile boolean upgradeAllowed;
   private volatile List<Objection> objections = List.of();
 
   protected ReconnectingInstance(
@@ -119,6 +120,20 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
                 });
   }
 
+  /**
+   * Returns why {@link #runSession} must not upgrade the schema of a shared database, or empty if
+   * it may. After a refusal, write nothing, and throw a {@link TransientException} with the text. A
+   * consent covers all of the instance's databases, until the session opens or fails.
+   */
+  protected final Optional<String> upgradeRefusal(int stored, int target) {
+    Optional<String> refusal =
+        upgradeAllowed
+            ? Optional.empty()
+            : listener.upgradeRefusal(settings.location(), stored, target);
+    upgradeAllowed = refusal.isEmpty();
+    return refusal;
+  }
+
   /** Starts the background thread. Call once, after construction. */
   protected final void startThread(String backend) {
     thread = Threads.start("stillpoint-" + backend + "-" + settings.instance(), this::run);
@@ -129,6 +144,7 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
       for (int retries = 0; listener.mayOpen() && awaitServer(); retries++) {
         long start = System.nanoTime();
         creationRefused = false;
+        upgradeAllowed = false;
         try {
           runSession();
         } catch (StorageException e) {
@@ -170,6 +186,7 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
   /** Makes a session available to calls, or withdraws it if {@code open} is null. */
   protected final void setSession(@Nullable S open) {
     session = open;
+    upgradeAllowed = false;
     if (aborted && open != null) {
       abortSession(open, STOPPED);
     }

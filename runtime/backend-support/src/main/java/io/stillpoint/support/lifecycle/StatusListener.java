@@ -44,6 +44,15 @@ public interface StatusListener {
   /** Withdraws the {@link #creationRefusal}, because an operator has given up the data. */
   default void allowCreation(String location) throws IOException {}
 
+  /**
+   * Asks for one attempt to upgrade a shared database, as {@link
+   * io.stillpoint.api.backend.SchemaConsent} specifies. Outside an OSGi framework, as in a unit
+   * test, nothing is refused.
+   */
+  default Optional<String> upgradeRefusal(String location, int stored, int target) {
+    return Optional.empty();
+  }
+
   /** Returns why the instance must not open its database yet, or empty if it may. */
   default Optional<String> reasonToWait() {
     return Optional.empty();

@@ -190,7 +190,8 @@ public final class DeclaredPlugins {
       throws RejectedJarException, BundleException, InterruptedException, IOException {
     Source before = deployed.owners(store.stateOf(plan.state().bundle())).declared();
     try {
-      return plugins.apply(plan);
+      // Catching up accepts a higher schema even if no operator was asked, as after an install.
+      return plugins.apply(plan.withoutDatabaseUpgrades());
     } catch (AdminException e) {
       Optional<String> reason = stuck.reason(plan.state().bundle());
       if (reason.isEmpty()) {

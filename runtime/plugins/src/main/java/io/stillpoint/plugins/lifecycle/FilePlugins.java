@@ -99,11 +99,19 @@ final class FilePlugins implements DeployWatcher.Deployer {
     return bundle != null && BackendBundle.declaredBy(bundle).isEmpty();
   }
 
-  /** Runs a shipped jar that was overwritten, or a change of {@code deploy/} that needs consent. */
+  /**
+   * Runs a shipped jar that was overwritten, or a change of {@code deploy/} that needs consent. If
+   * the running version waits to upgrade a schema, the consent applies only to that.
+   */
   PluginChange reload(String bundle, Consent consent) {
     return runner.change(
         "Update " + bundle,
         () -> {
+          Optional<PluginChange> confirmed =
+              consent.schemaUpgrade() ? plugins.confirmUpgrades(bundle) : Optional.empty();
+          if (confirmed.isPresent()) {
+            return confirmed.get();
+          }
           PluginOwners owners = deployed.owners(store.stateOf(bundle));
           if (owners.effective() == PluginOwner.PIN) {
             throw new RejectedJarException(LocalPins.describe(bundle));
@@ -111,7 +119,9 @@ final class FilePlugins implements DeployWatcher.Deployer {
           PluginSwitch.Plan plan = plugins.plan(owners, consent);
           if (plan.bundle() instanceof BundlePlan.Keep keep) {
             throw new RejectedJarException(
-                keep.jar().title() + " is already installed with identical content.");
+                keep.jar().title()
+                    + " is already installed with identical content."
+                    + (consent.schemaUpgrade() ? " No database waits for a schema upgrade." : ""));
           }
           try {
             return plugins.applyOnProbation(plan);

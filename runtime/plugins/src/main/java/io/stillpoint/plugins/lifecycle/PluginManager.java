@@ -1,5 +1,6 @@
 package io.stillpoint.plugins.lifecycle;
 
+import io.stillpoint.api.backend.SchemaConsent;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.CallStatistics;
 import io.stillpoint.engine.admin.ChangeGuard;
@@ -43,6 +44,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -80,6 +82,7 @@ public final class PluginManager implements Plugins {
   private final PluginStarter starter;
   private final DeferredChanges deferred;
   private final ScheduledExecutorService poller;
+  private final ServiceRegistration<SchemaConsent> schemaConsent;
 
   @Activate
   public PluginManager(
@@ -108,8 +111,9 @@ public final class PluginManager implements Plugins {
             framework, lifecycle, new RequirementChecker(context), copies, bundles, guard);
     BundleInstaller installer = new BundleInstaller(framework, lifecycle, copies, folders, journal);
     probation = new Probation(store, bundles, engine, checks, statistics);
+    SchemaUpgrades upgrades = new SchemaUpgrades();
     PluginSwitch plugins =
-        new PluginSwitch(store, folders, copies, planner, installer, probation, journal);
+        new PluginSwitch(store, folders, copies, planner, installer, probation, journal, upgrades);
     jars = new StoredJars(store, deployment::neededJars);
     runner = new ChangeRunner(journal, copies, jars);
 
@@ -124,6 +128,7 @@ public final class PluginManager implements Plugins {
         new PluginStarter(
             bundles, configuration::reconcileNow, framework, lifecycle, runner, probation);
     deferred = new DeferredChanges(stuck, runner, plugins, store, deployed, installer, starter);
+    schemaConsent = context.registerService(SchemaConsent.class, upgrades, null);
     poller = Threads.scheduler("stillpoint-deploy", 1);
     repeat(starter::poll, POLL_INTERVAL);
     repeat(deferred::poll, POLL_INTERVAL);
@@ -150,6 +155,7 @@ public final class PluginManager implements Plugins {
   @Deactivate
   public void close() {
     poller.shutdownNow();
+    schemaConsent.unregister();
   }
 
   /** Starts the plugins that have not started yet, and waits for all that do not hang. */
@@ -210,7 +216,9 @@ public final class PluginManager implements Plugins {
   @Override
   public PluginChange reload(String backend, Consent consent) {
     PluginChange change = files.reload(symbolicName(backend), consent);
-    watcher.accept(change.bundle());
+    if (change.kind() != PluginChange.Kind.UNCHANGED) {
+      watcher.accept(change.bundle());
+    }
     return change;
   }
 

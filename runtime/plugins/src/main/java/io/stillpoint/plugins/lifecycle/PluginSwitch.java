@@ -17,6 +17,7 @@ import io.stillpoint.plugins.probation.Probation;
 import io.stillpoint.support.concurrent.Failures;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.osgi.framework.BundleException;
@@ -39,6 +40,7 @@ final class PluginSwitch {
   private final BundleInstaller installer;
   private final Probation probation;
   private final ChangeJournal journal;
+  private final SchemaUpgrades upgrades;
 
   PluginSwitch(
       PluginStore store,
@@ -47,7 +49,8 @@ final class PluginSwitch {
       BundlePlanner planner,
       BundleInstaller installer,
       Probation probation,
-      ChangeJournal journal) {
+      ChangeJournal journal,
+      SchemaUpgrades upgrades) {
     this.store = store;
     this.folders = folders;
     this.copies = copies;
@@ -55,12 +58,22 @@ final class PluginSwitch {
     this.installer = installer;
     this.probation = probation;
     this.journal = journal;
+    this.upgrades = upgrades;
   }
 
-  /** A checked change of a bundle, and the state to save with it. */
-  record Plan(PluginState state, BundlePlan bundle) {
+  /**
+   * A checked change of a bundle, and the state to save with it.
+   *
+   * @param upgradesDatabases whether the version may upgrade the shared databases that it opens
+   *     during the change
+   */
+  record Plan(PluginState state, BundlePlan bundle, boolean upgradesDatabases) {
+    Plan withoutDatabaseUpgrades() {
+      return new Plan(state, bundle, false);
+    }
+
     Plan withProbation(Optional<ProbationState> update) {
-      return new Plan(state.withProbation(update), bundle);
+      return new Plan(state.withProbation(update), bundle, upgradesDatabases);
     }
 
     boolean changesBundle() {
@@ -73,12 +86,12 @@ final class PluginSwitch {
     wanted.notes().forEach(note -> LOG.warn("{}", note));
     Optional<PluginJar> jar = read(bundle, wanted.source());
     if (jar.isEmpty()) {
-      return new Plan(wanted.state(), planner.planToRemove(bundle, consent));
+      return new Plan(wanted.state(), planner.planToRemove(bundle, consent), false);
     } else if (!jar.get().symbolicName().equals(bundle)) {
       throw new RejectedJarException(
           "The jar of " + bundle + " now contains a different bundle, " + jar.get().title() + ".");
     }
-    return new Plan(wanted.state(), planner.planToRun(jar.get(), consent));
+    return new Plan(wanted.state(), planner.planToRun(jar.get(), consent), consent.schemaUpgrade());
   }
 
   /** Returns the trusted jar of a source, or empty if the source provides none. */
@@ -101,6 +114,9 @@ final class PluginSwitch {
       throws RejectedJarException, BundleException, InterruptedException, IOException {
     PluginState state = stage(plan);
     PluginChange change;
+    if (plan.upgradesDatabases()) {
+      upgrades.beginConfirmedUpdate(state.bundle());
+    }
     try {
       change = installer.apply(plan.bundle());
     } catch (AdminException e) {
@@ -109,6 +125,8 @@ final class PluginSwitch {
         throw new AdminException(e.getMessage() + " " + LocalPins.describe(state.bundle()));
       }
       throw e;
+    } finally {
+      upgrades.endUpdate(state.bundle());
     }
     if (plan.changesBundle()) {
       probation.end(state.bundle());
@@ -160,6 +178,18 @@ final class PluginSwitch {
       }
       throw e;
     }
+  }
+
+  /** Confirms the schema upgrades for which the running version waits. Empty if there are none. */
+  Optional<PluginChange> confirmUpgrades(String bundle) {
+    List<String> confirmed = upgrades.confirmRefused(bundle);
+    if (confirmed.isEmpty()) {
+      return Optional.empty();
+    }
+    String note =
+        "Confirmed the upgrade of %s. It begins when the instance next connects; see backend:list. If a command was refused, repeat it now."
+            .formatted(String.join(", and of ", confirmed));
+    return Optional.of(installer.describe(bundle).withNote(note));
   }
 
   /** Saves a declaration that a pin or a file keeps from taking effect. */
