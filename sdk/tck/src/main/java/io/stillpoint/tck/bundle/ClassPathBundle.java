@@ -12,7 +12,7 @@ import org.osgi.framework.Constants;
 /**
  * A bundle on the test class path.
  *
- * @param location the URL of its jar
+ * @param location the URL from which Felix installs its jar or folder
  * @param headers those of its manifest
  */
 record ClassPathBundle(String location, Attributes headers) {
@@ -23,8 +23,11 @@ record ClassPathBundle(String location, Attributes headers) {
       try (InputStream in = manifest.openStream()) {
         Attributes headers = new Manifest(in).getMainAttributes();
         if (symbolicName.equals(headers.getValue(Constants.BUNDLE_SYMBOLICNAME))) {
-          return new ClassPathBundle(
-              manifest.getPath().replace("!/" + JarFile.MANIFEST_NAME, ""), headers);
+          String location =
+              manifest.getProtocol().equals("file")
+                  ? "reference:" + manifest.toString().replace(JarFile.MANIFEST_NAME, "")
+                  : manifest.getPath().replace("!/" + JarFile.MANIFEST_NAME, "");
+          return new ClassPathBundle(location, headers);
         }
       }
     }

@@ -73,12 +73,29 @@ public final class PreviousJar implements PreviousVersion {
   /** Compares the jar's manifest with the one that the build has generated for this version. */
   @Override
   public boolean hasSameSchema() throws IOException {
-    try (JarFile file = new JarFile(jar.toFile())) {
-      Attributes previous = file.getManifest().getMainAttributes();
-      return schema(previous)
-          == schema(
-              ClassPathBundle.find(previous.getValue(Constants.BUNDLE_SYMBOLICNAME)).headers());
+    return schema(headers()) == schema(currentBundle().headers());
+  }
+
+  @Override
+  public boolean refuseUpgrade() throws IOException {
+    Path folder = Files.createTempDirectory("stillpoint-tck-refused");
+    try (Running running = new Running(new TestFramework(folder), folder)) {
+      running.framework().start(currentBundle());
+      running.framework().refuseUpgrade(settings);
+      return true;
+    } catch (BundleException | InterruptedException e) {
+      throw new IOException("this version's bundle does not start: " + e.getMessage(), e);
     }
+  }
+
+  private Attributes headers() throws IOException {
+    try (JarFile file = new JarFile(jar.toFile())) {
+      return file.getManifest().getMainAttributes();
+    }
+  }
+
+  private ClassPathBundle currentBundle() throws IOException {
+    return ClassPathBundle.find(headers().getValue(Constants.BUNDLE_SYMBOLICNAME));
   }
 
   private static int schema(Attributes headers) {

@@ -2,6 +2,7 @@ package io.stillpoint.tck.bundle;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.backend.SchemaConsent;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.tck.harness.ContractAssertions;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -73,11 +75,19 @@ public final class TestFramework {
   }
 
   void start(Path jar) throws BundleException, IOException {
+    start(jar.toUri().toString());
+  }
+
+  void start(ClassPathBundle bundle) throws BundleException, IOException {
+    start(bundle.location());
+  }
+
+  private void start(String location) throws BundleException, IOException {
     framework.start();
     for (String bundle : List.of("org.apache.felix.configadmin", "org.apache.felix.scr")) {
       context().installBundle(ClassPathBundle.find(bundle).location()).start();
     }
-    backend = context().installBundle(jar.toUri().toString());
+    backend = context().installBundle(location);
     backend.start();
   }
 
@@ -144,6 +154,33 @@ public final class TestFramework {
     requireNoFailedComponent();
     throw ContractAssertions.violation(
         "VEND-1/status", "the instance becomes " + expected, observed, null);
+  }
+
+  /** Configures the instance, and requires that it asks to upgrade its schema and then waits. */
+  void refuseUpgrade(Map<String, String> settings) throws IOException, InterruptedException {
+    String refusal = "The TCK has not confirmed the upgrade.";
+    SchemaConsent consent = (location, stored, target) -> Optional.of(refusal);
+    context().registerService(SchemaConsent.class, consent, null);
+    configure(settings);
+    Deadline deadline = Deadline.after(Contracts.timeLimit(TIMEOUT));
+    String observed = "no StorageEngine service";
+    while (!deadline.hasPassed() && !observed.startsWith(InstanceStatus.SERVING.name())) {
+      Thread.sleep(POLL_INTERVAL_MILLIS);
+      if (service(StorageEngine.class) != null) {
+        observed =
+            Objects.toString(property(BackendProperties.STATUS), InstanceStatus.SERVING.name())
+                + " "
+                + Objects.toString(property(BackendProperties.STATUS_REASON), "");
+      }
+      if (observed.startsWith(InstanceStatus.CONNECTING.name()) && observed.contains(refusal)) {
+        return;
+      }
+    }
+    throw ContractAssertions.violation(
+        "VEND-2/consent",
+        "the instance is CONNECTING, with the refusal as its reason",
+        observed,
+        null);
   }
 
   <S> S requireService(Class<S> type) {

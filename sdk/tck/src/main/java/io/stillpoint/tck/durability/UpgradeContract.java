@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 public abstract class UpgradeContract extends ContractTest {
   private static final String UPGRADE = "VEND-2/upgrade";
   private static final String ROLLBACK = "VEND-2/rollback";
+  private static final String CONSENT = "VEND-2/consent";
 
   private final VariedTables tables = new VariedTables();
   private final VariedMetadata metadata = new VariedMetadata();
@@ -63,6 +64,20 @@ public abstract class UpgradeContract extends ContractTest {
       takeTurn(UPGRADE, current);
       takeTurn(ROLLBACK, instance());
       takeTurn(UPGRADE, current);
+    }
+  }
+
+  /** The previous version must go on serving, and be able to restart. */
+  @Test
+  void leavesSharedSchemaUnchangedWithoutConsent() throws IOException {
+    requireObservable(
+        backendUnderTest().updateMode() == UpdateMode.OVERLAPPING && !previous().hasSameSchema(),
+        "a refused upgrade, which needs a raised schema and the update mode OVERLAPPING");
+    change(instance());
+    requireObservable(previous().refuseUpgrade(), "a refused upgrade (needs PreviousJar)");
+    takeTurn(CONSENT, instance());
+    try (Instance restarted = previous().open()) {
+      takeTurn(CONSENT, restarted);
     }
   }
 

@@ -12,4 +12,14 @@ public interface PreviousVersion {
    * so the earlier release must read what this one writes.
    */
   boolean hasSameSchema() throws IOException;
+
+  /**
+   * Runs the bundle of <em>this</em> version on the database, refuses its request to upgrade the
+   * schema, and stops it. Fails the test unless the bundle reports the refusal.
+   *
+   * @return false, the default, if the bundle cannot be run
+   */
+  default boolean refuseUpgrade() throws IOException {
+    return false;
+  }
 }
