@@ -181,7 +181,7 @@ class MigrationsTest {
     assertTrue(refused.isPermanent());
     assertEquals(
         "t.db has format 3; this version of Stillpoint reads up to format 2:"
-            + " start the newer version that wrote it.",
+            + " start the newer version that wrote it. If that was an updated backend, add --pin with its jar.",
         refused.getMessage());
     assertEquals(List.of(1, 2, 3), applied(connection));
   }

@@ -31,7 +31,7 @@ public record FormatRange(int oldest, int newest) {
     if (format > newest) {
       return Optional.of(
           ("%s has format %s; this version of Stillpoint reads up to format %s: start the newer"
-                  + " version that wrote it.")
+                  + " version that wrote it. If that was an updated backend, add --pin with its jar.")
               .formatted(subject, format, newest));
     }
     return Optional.empty();
