@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Runs {@code bin/stillpoint} as a child process that keeps its port across restarts. The script
@@ -54,6 +55,8 @@ public final class ServerProcess implements AutoCloseable {
   private final List<String> outputLines = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> dumped = new CompletableFuture<>();
   private Process process;
+  private Path root = Path.of(System.getProperty("stillpoint.root"));
+  private boolean cachesClasses = true;
 
   /** Recognizes the line of output for which a start waits. */
   private Predicate<String> awaited = line -> line.startsWith(BANNER_PREFIX);
@@ -106,7 +109,27 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Returns a server whose endpoint is known before {@link #start()}. */
   static ServerProcess unstarted(Path data) throws IOException {
-    return new ServerProcess(data, freePort(), List.of(), Map.of());
+    return unstarted(data, Map.of());
+  }
+
+  static ServerProcess unstarted(Path data, Map<String, String> environment) throws IOException {
+    return new ServerProcess(data, freePort(), List.of(), environment);
+  }
+
+  /** Chooses the build for later starts and commands. */
+  ServerProcess use(Build build) {
+    root = build.root();
+    // Caching starts a server of its own, which could outlive a temporary build.
+    cachesClasses = build.equals(Build.current());
+    return this;
+  }
+
+  /** Starts this server with more options, and waits for a text in place of the banner. */
+  void startUntil(String text, String... more) throws IOException, InterruptedException {
+    options = Stream.concat(Stream.of("--data=" + data), Stream.of(more)).toList();
+    awaited = line -> line.contains(text) || line.startsWith(BANNER_PREFIX);
+    start();
+    assertTrue(output().contains(text), this::output);
   }
 
   /** Starts a server that cannot become ready, and waits until it prints the reason. */
@@ -165,6 +188,9 @@ public final class ServerProcess implements AutoCloseable {
                 + System.getProperty("stillpoint.agent", ""));
     builder.environment().put("STILLPOINT_DRAIN", "0");
     builder.environment().put("STILLPOINT_WARM_UP", "0");
+    if (!cachesClasses) {
+      builder.environment().put("STILLPOINT_CLASS_CACHE", "off");
+    }
     builder.environment().putAll(environment);
     Process started = builder.start();
     process = started;
@@ -260,10 +286,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   private List<String> script() {
-    return List.of(
-        Path.of(System.getProperty("stillpoint.root"), "bin", "stillpoint").toString(),
-        "--data",
-        data.toString());
+    return List.of(root.resolve("bin/stillpoint").toString(), "--data", data.toString());
   }
 
   private static ProcessBuilder builder(List<String> command) {

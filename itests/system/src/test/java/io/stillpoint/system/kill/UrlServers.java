@@ -20,10 +20,25 @@ final class UrlServers implements AutoCloseable {
   }
 
   ServerProcess start(Path data, String url) throws Exception {
-    return start(
-        data,
-        Map.of(
-            "STILLPOINT_DATABASE", url, "STILLPOINT_MASTER_KEY", "env:KEY", "KEY", "m".repeat(64)));
+    return start(data, environment(url));
+  }
+
+  ServerProcess start(Path data, String url, Build build) throws Exception {
+    ServerProcess server = add(data, url).use(build);
+    server.start();
+    return server;
+  }
+
+  /** Returns a server that the caller must start. */
+  ServerProcess add(Path data, String url) throws Exception {
+    ServerProcess server = ServerProcess.unstarted(data, environment(url));
+    servers.add(server);
+    return server;
+  }
+
+  private static Map<String, String> environment(String url) {
+    return Map.of(
+        "STILLPOINT_DATABASE", url, "STILLPOINT_MASTER_KEY", "env:KEY", "KEY", "m".repeat(64));
   }
 
   ServerProcess start(Path data, Map<String, String> environment) throws Exception {
