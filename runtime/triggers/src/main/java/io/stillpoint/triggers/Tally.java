@@ -7,7 +7,6 @@ import static io.stillpoint.engine.codec.FieldType.objectOf;
 
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.triggers.admin.Triggers.LastError;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** What has become of a shard's records. Delivery does not depend on it. */
@@ -24,7 +23,7 @@ record Tally(long delivered, long filtered, long deadLetters, @Nullable LastErro
       fields ->
           new Tally(
               fields.required("delivered", LONG, Tally::delivered),
-              Objects.requireNonNullElse(fields.optional("filtered", LONG, Tally::filtered), 0L),
+              fields.required("filtered", LONG, Tally::filtered),
               fields.required("deadLetters", LONG, Tally::deadLetters),
               fields.optional("lastError", objectOf(ERROR), Tally::lastError));
 

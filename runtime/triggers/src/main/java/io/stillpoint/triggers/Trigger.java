@@ -19,7 +19,6 @@ import io.stillpoint.triggers.admin.Triggers.Definition;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -53,29 +52,26 @@ record Trigger(
                   fields.required("timeoutMillis", LONG, each -> each.timeout().toMillis())),
               fields.required("deadLetterTable", TEXT, Definition::deadLetterTable),
               fields.required("retries", INT, Definition::retries),
-              Objects.requireNonNullElse(
-                  fields.optional("filters", listOf(TEXT), Definition::filters), List.of()),
+              fields.required("filters", listOf(TEXT), Definition::filters),
               Duration.ofMillis(
-                  Objects.requireNonNullElse(
-                      fields.optional(
-                          "batchingWindowMillis", LONG, each -> each.batchingWindow().toMillis()),
-                      0L)),
+                  fields.required(
+                      "batchingWindowMillis", LONG, each -> each.batchingWindow().toMillis())),
               Optional.ofNullable(
                   fields.optional("concurrency", INT, each -> each.concurrency().orElse(null))));
 
-  static final RecordCodec<Trigger> CODEC =
-      RecordCodec.json(
-          KIND,
-          fields ->
-              new Trigger(
-                  fields.required("id", TEXT, Trigger::id),
-                  fields.inline(DEFINITION, Trigger::definition),
-                  fields.required("tableId", TABLE_ID, Trigger::table),
-                  fields.required("region", TEXT, Trigger::region),
-                  fields.required("label", TEXT, Trigger::label),
-                  fields.required("shards", INT, Trigger::shards),
-                  fields.required("start", objectOf(Trail.BOOKMARK), Trigger::start),
-                  fields.optionalText("timeline", Trigger::timeline)));
+  static final Layout<Trigger> LAYOUT =
+      fields ->
+          new Trigger(
+              fields.required("id", TEXT, Trigger::id),
+              fields.inline(DEFINITION, Trigger::definition),
+              fields.required("tableId", TABLE_ID, Trigger::table),
+              fields.required("region", TEXT, Trigger::region),
+              fields.required("label", TEXT, Trigger::label),
+              fields.required("shards", INT, Trigger::shards),
+              fields.required("start", objectOf(Trail.BOOKMARK), Trigger::start),
+              fields.optionalText("timeline", Trigger::timeline));
+
+  static final RecordCodec<Trigger> CODEC = RecordCodec.json(KIND, LAYOUT);
 
   static Optional<Trigger> find(DeploymentRecord record, String id) {
     return Optional.ofNullable(record.triggers().get(id)).map(Bytes::utf8).map(CODEC::decode);

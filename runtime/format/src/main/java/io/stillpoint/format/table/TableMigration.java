@@ -65,6 +65,6 @@ public record TableMigration(
         fields.text("table"),
         fields.number("rate"),
         fields.text("export"),
-        fields.has("complete") && fields.bool("complete"));
+        fields.bool("complete"));
   }
 }

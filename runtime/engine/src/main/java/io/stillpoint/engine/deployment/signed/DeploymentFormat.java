@@ -109,7 +109,7 @@ public final class DeploymentFormat {
 
   private static final Layout<Revision> REVISION_LAYOUT =
       fields -> {
-        fields.format("format", 4);
+        fields.format("format", 5);
         return new Revision(
             fields.required("revision", LONG, Revision::number),
             fields.required("id", TEXT, Revision::id),

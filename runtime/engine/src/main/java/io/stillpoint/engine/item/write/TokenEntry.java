@@ -3,6 +3,7 @@ package io.stillpoint.engine.item.write;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.format.table.UnsupportedFormatException;
 import io.stillpoint.protocol.model.StoredItem;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The stored form of an idempotency token. It commits in the transaction's own batch, so its
  * presence proves that the transaction was applied.
  *
- * <p>The key is the account and the token. The value is the format byte 1, the 32-byte digest, the
+ * <p>The key is the account and the token. The value is the format byte 2, the 32-byte digest, the
  * time in epoch milliseconds as 8 big-endian bytes, and the blocks.
  *
  * @param digest SHA-256 of the canonical request
@@ -26,7 +27,7 @@ record TokenEntry(Bytes digest, Instant time, Bytes blocks) {
   /** How long a token is valid (API Reference, TransactWriteItems, ClientRequestToken). */
   static final Duration LIFETIME = Duration.ofMinutes(10);
 
-  private static final byte FORMAT = 1;
+  private static final byte FORMAT = 2;
   private static final int DIGEST_LENGTH = 32;
   private static final int HEAD_LENGTH = 1 + DIGEST_LENGTH + Long.BYTES;
 
@@ -65,13 +66,14 @@ record TokenEntry(Bytes digest, Instant time, Bytes blocks) {
   /**
    * Decodes an entry.
    *
-   * @throws IllegalArgumentException if its value is malformed
+   * @throws IllegalArgumentException if its value is malformed, or has another format
    */
   static TokenEntry decode(Entry entry) {
     Bytes value = entry.value();
-    if (value.length() < HEAD_LENGTH || value.at(0) != FORMAT) {
-      throw new IllegalArgumentException("Stored token is not in format " + FORMAT + ": " + value);
+    if (value.length() < HEAD_LENGTH) {
+      throw new IllegalArgumentException("The stored idempotency token is too short: " + value);
     }
+    UnsupportedFormatException.check("The idempotency token", value.at(0), FORMAT);
     long millis = ByteBuffer.wrap(value.array()).getLong(1 + DIGEST_LENGTH);
     return new TokenEntry(
         value.slice(1, 1 + DIGEST_LENGTH),

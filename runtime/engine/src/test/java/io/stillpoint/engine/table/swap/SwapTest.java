@@ -458,7 +458,7 @@ class SwapTest {
   void toleratesRevivedTokenAndDirtyKey() {
     server.createWithItems("Music");
     EntryKey key = new EntryKey(Bytes.utf8(SwapServer.ACCOUNT), Bytes.utf8("token"));
-    Bytes fromEpoch = Bytes.wrap(Arrays.copyOf(new byte[] {1}, 41));
+    Bytes fromEpoch = Bytes.wrap(Arrays.copyOf(new byte[] {2}, 41));
     runOnceAt(
         SwapStep.LOADED,
         "Music",
