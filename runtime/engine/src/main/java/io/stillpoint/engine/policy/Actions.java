@@ -114,6 +114,7 @@ final class Actions {
           pattern.text() + " is not an action",
           "Write * or SERVICE:ACTION, as in dynamodb:GetItem");
     }
+    ServiceNames.refuseMisspelling(pattern, text.split(":", 2)[0]);
     Wildcard wildcard = new Wildcard(text);
     Set<String> matches =
         BY_LOWER_CASE.entrySet().stream()

@@ -22,6 +22,7 @@ record LocalResources(String account, String region) {
     }
     boolean dynamodb = matches(arn.service().toLowerCase(Locale.ROOT), "dynamodb");
     if (!dynamodb && !matches(arn.service().toLowerCase(Locale.ROOT), "iam")) {
+      ServiceNames.refuseMisspelling(element, arn.service());
       return;
     }
     boolean regional = dynamodb && !arn.resource().startsWith("global-table/");

@@ -89,7 +89,7 @@ final class PolicyParser {
             kind == Policy.Kind.TRUST
                 ? new TrustParser(local.account(), effect, actions, conditions)
                     .parse(statement.require("Principal"))
-                : parseResources(statement);
+                : parseResources(statement, effect);
         Set<String> covered =
             effect == Effect.ALLOW ? Actions.grantable(actions, conditions) : actions;
         statements.add(new Statement(source, effect, covered, target, conditions));
@@ -140,11 +140,14 @@ final class PolicyParser {
     return conditions;
   }
 
-  private Target parseResources(Element statement) {
+  private Target parseResources(Element statement, Effect effect) {
     boolean negated = statement.hasNotForm("Resource");
     List<Operand<String>> patterns = new ArrayList<>();
     for (Element resource : statement.require(negated ? "NotResource" : "Resource").list()) {
       local.check(resource);
+      if (effect == Effect.DENY && !negated) {
+        ServiceNames.requireDeniable(statement, resource);
+      }
       patterns.add(parseTemplate(resource).asPattern(ArnPattern::compile));
     }
     return new Target.Resources(Operand.anyOf(patterns), negated);

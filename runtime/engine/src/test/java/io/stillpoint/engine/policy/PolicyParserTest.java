@@ -113,6 +113,24 @@ class PolicyParserTest {
   }
 
   @Test
+  void refusesMisspelledService() {
+    for (String service :
+        List.of(
+            "dynamdb", "dynamobd", "dyanmodb", "dinamodb", "dynamo", "dynamodbstreams", "ddb")) {
+      checkResource("arn:aws:" + service + ":*:*:table/a", "Write dynamodb");
+      check("`Resource`:`*`,`Action`:[`dynamodb:Scan`,`" + service + ":Query`]", "Write dynamodb");
+    }
+  }
+
+  @Test
+  void refusesDenyOfResourceThatNoneOfItsActionsHas() {
+    check("`Action`:`sts:AssumeRole`,`Resource`:`arn:aws:aim::*:role/a`", "deny nothing");
+    check("`Action`:`dynamodb:*`,`Resource`:`arn:aws:db:*:*:table/a`", "deny nothing");
+    identity(deny("`Action`:[`dynamodb:*`,`glue:*`],`Resource`:`arn:aws:glue:*:*:table/a`"));
+    identity(deny("`Action`:`*`,`Resource`:`arn:aws:dax:*:*:cache/a`"));
+  }
+
+  @Test
   void refusesPrincipalArnThatCannotExistHere() {
     String foreign = "arn:aws:iam::222222222222:role/a";
     check(EVERYTHING + condition("ArnLike", "aws:PrincipalArn", foreign), "another account");

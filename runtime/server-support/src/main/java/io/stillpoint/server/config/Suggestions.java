@@ -55,7 +55,7 @@ public final class Suggestions {
   }
 
   /** Returns the optimal string alignment distance, in which swapped neighbors are one edit. */
-  private static int distance(String from, String to) {
+  public static int distance(String from, String to) {
     int[][] edits = new int[from.length() + 1][to.length() + 1];
     edits[0] = IntStream.rangeClosed(0, to.length()).toArray();
     for (int i = 1; i <= from.length(); i++) {
