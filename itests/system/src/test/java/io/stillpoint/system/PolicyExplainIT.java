@@ -110,6 +110,30 @@ class PolicyExplainIT {
   }
 
   @Test
+  void explainsImportByTheRulesThatDecideIt() {
+    String policy =
+        json(
+            """
+            {'Statement':[
+             {'Effect':'Allow','Action':'*','NotResource':'arn:aws:dynamodb:*:*:table/Pay'},
+             {'Effect':'Deny','Action':'*','Resource':'arn:aws:dynamodb:*:*:table/Pay'}]}""");
+    admin.shell("role:create", "loader", "--policy=" + policy);
+    String request =
+        json(
+            "{'S3BucketSource':{'S3Bucket':'files'},'InputFormat':'CSV','TableCreationParameters':{'TableName':'Fresh','BillingMode':'PAY_PER_REQUEST','KeySchema':[{'AttributeName':'h','KeyType':'HASH'}],'AttributeDefinitions':[{'AttributeName':'h','AttributeType':'S'}]}}");
+
+    JsonNode denied =
+        explain(request, "loader --operation=ImportTable")
+            .get("checks")
+            .valueStream()
+            .filter(check -> !check.get("allowed").asBoolean())
+            .findFirst()
+            .orElseThrow();
+
+    assertEquals(List.of("false", "true"), denied.findValuesAsText("matched"));
+  }
+
+  @Test
   void showsEveryPartOfTransaction() {
     String other = KEY.replace("acme", "globex");
     JsonNode explanation =

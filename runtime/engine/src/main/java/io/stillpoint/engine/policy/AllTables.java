@@ -35,6 +35,14 @@ final class AllTables {
     return universal ? Optional.of(statement) : Optional.empty();
   }
 
+  /** Says why a statement counts for a request on {@code table/*} or not. */
+  static StatementResult explain(Statement statement, AccessRequest request) {
+    Optional<Statement> rewritten = rewrite(statement, request);
+    return rewritten.isEmpty() && statement.actions().contains(request.action())
+        ? statement.mismatch("the statement does not cover every table and item")
+        : rewritten.orElse(statement).explain(List.of(), request);
+  }
+
   /** Only a wildcard matches both the name {@code *} and the empty name. */
   private static boolean coversAll(Target target, AccessRequest request) {
     String unnamed = request.resource().substring(0, request.resource().length() - 1);

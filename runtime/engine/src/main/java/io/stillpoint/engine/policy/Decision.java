@@ -1,6 +1,8 @@
 package io.stillpoint.engine.policy;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** The evaluator's answer. It contains no value of an item or key. */
 public sealed interface Decision {
@@ -38,11 +40,25 @@ public sealed interface Decision {
     }
   }
 
-  /** No statement of the policies of this kind allows the request. */
-  record ImplicitDeny(Policy.Kind kind) implements Decision {
+  /**
+   * No statement of the policies of this kind allows the request.
+   *
+   * @param mismatches why each Allow of a trust policy does not match. Empty for the other kinds,
+   *     which {@code policy:explain} covers
+   */
+  record ImplicitDeny(Policy.Kind kind, List<StatementResult> mismatches) implements Decision {
+    public ImplicitDeny(Policy.Kind kind) {
+      this(kind, List.of());
+    }
+
     @Override
     public String describe() {
-      return "denied because no " + noun(kind) + " allows it";
+      return "denied because no "
+          + noun(kind)
+          + " allows it"
+          + mismatches.stream()
+              .map(each -> "; statement " + each.source().number() + ": " + each.reason())
+              .collect(Collectors.joining());
     }
   }
 

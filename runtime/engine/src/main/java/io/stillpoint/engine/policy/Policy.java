@@ -3,6 +3,7 @@ package io.stillpoint.engine.policy;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A parsed IAM policy. Immutable. */
@@ -99,7 +100,16 @@ public final class Policy {
       return new Decision.ExplicitDeny(denial);
     }
     Decision.Source grant = findMatch(Effect.ALLOW, callerArns, request);
-    return grant == null ? new Decision.ImplicitDeny(kind) : new Decision.Allowed(grant);
+    return grant == null
+        ? new Decision.ImplicitDeny(kind, explainAllows(callerArns, request))
+        : new Decision.Allowed(grant);
+  }
+
+  private List<StatementResult> explainAllows(List<String> callerArns, AccessRequest request) {
+    return statements.stream()
+        .filter(statement -> statement.effect() == Effect.ALLOW)
+        .map(statement -> statement.explain(callerArns, request))
+        .toList();
   }
 
   /**
@@ -117,7 +127,7 @@ public final class Policy {
   }
 
   /** Says why each statement of an identity or session policy matches a request or not. */
-  List<StatementResult> explain(AccessRequest request) {
+  List<StatementResult> explain(Function<Statement, StatementResult> explainer) {
     return statements.stream()
         .map(
             statement ->
@@ -125,7 +135,7 @@ public final class Policy {
                     .map(
                         text ->
                             new StatementResult(statement.source(), statement.effect(), true, text))
-                    .orElseGet(() -> statement.explain(request)))
+                    .orElseGet(() -> explainer.apply(statement)))
         .toList();
   }
 

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.policy;
 
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * An authenticated access key or session. Immutable.
@@ -55,7 +56,16 @@ public record Principal(String name, String arn, List<Policy> policies, RequestC
 
   /** Says why each statement matches a request or not, except those for other services. */
   public List<StatementResult> explain(AccessRequest request) {
-    return policies.stream().flatMap(policy -> policy.explain(complete(request)).stream()).toList();
+    return explainEach(statement -> statement.explain(List.of(), complete(request)));
+  }
+
+  /** Like {@link #explain}, by the rules of {@link #evaluateForAllTables}. */
+  public List<StatementResult> explainForAllTables(AccessRequest request) {
+    return explainEach(statement -> AllTables.explain(statement, complete(request)));
+  }
+
+  private List<StatementResult> explainEach(Function<Statement, StatementResult> explainer) {
+    return policies.stream().flatMap(policy -> policy.explain(explainer).stream()).toList();
   }
 
   /** The principal's keys come first, so that no request can replace them. */

@@ -22,12 +22,15 @@ record Statement(
         && findFailure(request.context()) == null;
   }
 
-  StatementResult explain(AccessRequest request) {
+  StatementResult explain(List<String> callerArns, AccessRequest request) {
     if (!actions.contains(request.action())) {
       return mismatch("the action does not match");
     }
-    if (!target.matches(List.of(), request)) {
-      return mismatch("the resource does not match");
+    if (!target.matches(callerArns, request)) {
+      return mismatch(
+          target instanceof Target.Principals
+              ? "the principal does not match"
+              : "the resource does not match");
     }
     Condition failed = findFailure(request.context());
     if (failed != null) {
@@ -46,7 +49,7 @@ record Statement(
     return new StatementResult(source, effect, true, "the statement matches" + remarks);
   }
 
-  private StatementResult mismatch(String reason) {
+  StatementResult mismatch(String reason) {
     return new StatementResult(source, effect, false, reason);
   }
 

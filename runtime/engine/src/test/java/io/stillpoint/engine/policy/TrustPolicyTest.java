@@ -42,6 +42,17 @@ class TrustPolicyTest {
   }
 
   @Test
+  void saysWhyEachAllowHasFailed() {
+    Policy policy =
+        trust(
+            allow(aws(IAM + "user/ann")),
+            allow(aws(IAM + "user/bob") + condition("StringEquals", "sts:ExternalId", "a")));
+    assertEquals(
+        "denied because no trust policy allows it; statement 1: the principal does not match; statement 2: the condition StringEquals on sts:ExternalId does not hold: the request lacks the key",
+        policy.evaluateTrust(BOB, ASSUME).describe());
+  }
+
+  @Test
   void trustsNobodyElse() {
     assertFalse(trust(allow(aws(IAM + "user/ann"))).evaluateTrust(BOB, ASSUME).isAllowed(), ID);
     for (String stranger : List.of(ISSUER, "arn:aws:iam::222222222222:user/ann")) {

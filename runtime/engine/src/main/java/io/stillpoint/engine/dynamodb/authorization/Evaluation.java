@@ -52,9 +52,10 @@ final class Evaluation implements RequestContext {
         new AccessRequest(
             SERVICE + access.action(), access.arn(global.region(), caller.account()), this);
     if (access.table() != null && !access.table().belongsTo(caller.account())) {
-      return new Verdict(request, new Decision.ImplicitDeny(Policy.Kind.IDENTITY));
+      return new Verdict(access.kind(), request, new Decision.ImplicitDeny(Policy.Kind.IDENTITY));
     }
     return new Verdict(
+        access.kind(),
         request,
         access.kind() == Access.Kind.ALL_TABLES
             ? principal().evaluateForAllTables(request)

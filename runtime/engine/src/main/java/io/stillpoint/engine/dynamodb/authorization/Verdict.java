@@ -1,7 +1,8 @@
 package io.stillpoint.engine.dynamodb.authorization;
 
+import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.policy.AccessRequest;
 import io.stillpoint.engine.policy.Decision;
 
 /** A question for the evaluator, with its answer. */
-public record Verdict(AccessRequest request, Decision decision) {}
+public record Verdict(Access.Kind kind, AccessRequest request, Decision decision) {}

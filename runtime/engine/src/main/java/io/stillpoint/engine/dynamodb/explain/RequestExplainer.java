@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.AccessDecisions.Check;
 import io.stillpoint.engine.admin.AccessDecisions.Explanation;
 import io.stillpoint.engine.admin.AccessDecisions.Statement;
+import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.authorization.Authorizer;
@@ -99,13 +100,17 @@ public final class RequestExplainer {
 
   private static Check describe(Principal principal, Verdict verdict) {
     AccessRequest request = verdict.request();
+    List<StatementResult> results =
+        verdict.kind() == Access.Kind.ALL_TABLES
+            ? principal.explainForAllTables(request)
+            : principal.explain(request);
     return new Check(
         request.action(),
         request.resource(),
         contextOf(principal, request),
         verdict.decision().isAllowed(),
         verdict.decision().describe(),
-        principal.explain(request).stream().map(RequestExplainer::describe).toList());
+        results.stream().map(RequestExplainer::describe).toList());
   }
 
   private static Statement describe(StatementResult result) {
