@@ -9,9 +9,12 @@ import java.util.List;
  * Records of one shard, in order, as Lambda passes them to a function (Lambda Developer Guide,
  * "Using AWS Lambda with Amazon DynamoDB").
  *
- * @param records not empty
+ * @param records not empty, except in {@link #EMPTY}
  */
 record Event(Bytes json, List<Part> records) {
+  /** Tests whether a function answers at all. */
+  static final Event EMPTY = new Event(Bytes.utf8("{\"Records\":[]}"), List.of());
+
   /**
    * One record.
    *

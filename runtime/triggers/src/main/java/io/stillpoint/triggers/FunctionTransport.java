@@ -18,7 +18,8 @@ public interface FunctionTransport {
   /**
    * Posts an event, and waits for the whole response.
    *
-   * @throws IOException if there is no response. The message has no secret
+   * @throws java.io.EOFException if a connection was made, but ended without a response
+   * @throws IOException if there is no response for another reason. The message has no secret
    * @throws TimeoutException if the function has taken longer than the definition allows
    */
   Reply post(Definition target, Bytes event)

@@ -5,6 +5,7 @@ import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.triggers.admin.Triggers.Definition;
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -20,6 +21,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 
@@ -70,11 +72,21 @@ public final class HttpFunctionTransport implements FunctionTransport {
           && !(cause instanceof HttpConnectTimeoutException)) {
         throw new TimeoutException();
       }
+      if (cause instanceof IOException && !isFailureToConnect(cause)) {
+        throw new EOFException(
+            "the connection ended without a response (" + Failures.message(cause) + ")");
+      }
       throw new IOException(
           cause instanceof ConnectException ? "no connection" : Failures.message(cause), cause);
     } finally {
       pending.cancel(true);
     }
+  }
+
+  private static boolean isFailureToConnect(Throwable failure) {
+    return failure instanceof ConnectException
+        || failure instanceof HttpConnectTimeoutException
+        || failure instanceof SSLHandshakeException;
   }
 
   private static HttpRequest request(Definition target, Bytes event) throws IOException {

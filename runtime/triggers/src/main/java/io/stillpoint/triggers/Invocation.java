@@ -35,6 +35,10 @@ final class Invocation implements AutoCloseable {
   private final TriggerContext context;
   private final Trigger trigger;
   private final Event event;
+
+  /** Whether an empty event goes first, to tell an outage from a record that ends the call. */
+  private final boolean probesFirst;
+
   private final Runnable wakeUp;
   private final MemoryBudget.Reservation memory;
   private final CallPermits.Permit permit;
@@ -44,10 +48,12 @@ final class Invocation implements AutoCloseable {
   private Stage stage = new Queued();
   private volatile boolean closed;
 
-  Invocation(TriggerContext context, Trigger trigger, Event event, Runnable wakeUp) {
+  Invocation(
+      TriggerContext context, Trigger trigger, Event event, boolean probesFirst, Runnable wakeUp) {
     this.context = context;
     this.trigger = trigger;
     this.event = event;
+    this.probesFirst = probesFirst;
     this.wakeUp = wakeUp;
     slow = context.host().clock().after(SLOW);
     limited = context.permits().isLimited(trigger.definition().url());
@@ -77,14 +83,29 @@ final class Invocation implements AutoCloseable {
 
   private void call(Countdown stale) {
     try (permit) {
-      outcome.complete(
-          closed || stale.hasPassed() || context.catalog().isDeleted(trigger.id())
-              ? new Outcome.Withheld()
-              : Outcome.of(context.transport(), trigger.definition(), event));
+      outcome.complete(probesFirst ? probeAndPost(stale) : post(event, stale));
     } finally {
       outcome.complete(new Outcome.Unreachable("the call failed unexpectedly"));
       wakeUp.run();
     }
+  }
+
+  /** Blames the event for a dropped call only if the function has answered just before. */
+  private Outcome probeAndPost(Countdown stale) {
+    Outcome probe = post(Event.EMPTY, stale);
+    if (!(probe instanceof Outcome.Processed || probe instanceof Outcome.Failed)) {
+      return probe;
+    }
+    Outcome result = post(event, stale);
+    return result instanceof Outcome.Dropped dropped
+        ? new Outcome.Failed(0, dropped.reason())
+        : result;
+  }
+
+  private Outcome post(Event content, Countdown stale) {
+    return closed || stale.hasPassed() || context.catalog().isDeleted(trigger.id())
+        ? new Outcome.Withheld()
+        : Outcome.of(context.transport(), trigger.definition(), content);
   }
 
   boolean isSent() {

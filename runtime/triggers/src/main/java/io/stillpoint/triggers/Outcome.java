@@ -3,6 +3,7 @@ package io.stillpoint.triggers;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.triggers.admin.Triggers.Definition;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,12 @@ sealed interface Outcome {
   /** The event has not reached a function, so no record is to blame. */
   record Unreachable(String reason) implements Outcome {}
 
+  /**
+   * The call has ended without the function's answer. Either the function has crashed on a record,
+   * or it is down behind a proxy.
+   */
+  record Dropped(String reason) implements Outcome {}
+
   /** The event was not sent, because another server may have taken over since it was read. */
   record Withheld() implements Outcome {}
 
@@ -42,6 +49,8 @@ sealed interface Outcome {
       return of(transport.post(target, event.json()), event.sequenceNumbers(), token);
     } catch (TimeoutException e) {
       return new Failed(0, "it took over " + target.timeout().toSeconds() + " s");
+    } catch (EOFException e) {
+      return new Dropped(Failures.message(e));
     } catch (IOException | RuntimeException e) {
       return new Unreachable(Failures.message(e));
     } catch (InterruptedException e) {
@@ -62,7 +71,9 @@ sealed interface Outcome {
       String untyped = ok ? "it reported an error" : status;
       return new Failed(0, error.type().isEmpty() ? untyped : "it reported " + error.type(), error);
     } else if (!ok) {
-      return new Unreachable(status);
+      return reply.status() == 502 || reply.status() == 504
+          ? new Dropped(status)
+          : new Unreachable(status);
     }
     try {
       return body.startsWith("{")

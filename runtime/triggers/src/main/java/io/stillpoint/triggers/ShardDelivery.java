@@ -62,6 +62,12 @@ final class ShardDelivery implements AutoCloseable {
   /** How many of them were the function's, with the next record alone. */
   private int failuresOfRecord;
 
+  /**
+   * Whether the next call begins with an empty event. That is so for every other call while calls
+   * are dropped, because a function may also drop the empty event, and nothing else.
+   */
+  private boolean probesFirst;
+
   /** The consecutive failures to read the stream. */
   private int failedReads;
 
@@ -180,7 +186,7 @@ final class ShardDelivery implements AutoCloseable {
   private void deliver(Event event) {
     mayHaveRecords = true;
     state = state.withWaitingSince(event.records().get(0).time());
-    phase = new Delivering(new Invocation(context, trigger, event, wakeUp));
+    phase = new Delivering(new Invocation(context, trigger, event, probesFirst, wakeUp));
   }
 
   private void onReadFailure(RuntimeException failure) {
@@ -206,6 +212,13 @@ final class ShardDelivery implements AutoCloseable {
   }
 
   private void onOutcome(Event event, Outcome outcome) {
+    // A function that has crashed is unreachable until it has restarted.
+    if (!(outcome instanceof Outcome.Unreachable)) {
+      probesFirst =
+          !probesFirst
+              && outcome instanceof Outcome.Dropped
+              && !trigger.definition().deadLetterTable().isEmpty();
+    }
     if (outcome instanceof Outcome.Processed) {
       advanceTo(state.afterDelivery(event.records()));
       boolean wasFull = event.records().size() == batchSize;
@@ -222,6 +235,8 @@ final class ShardDelivery implements AutoCloseable {
       onFunctionError(event, failed);
     } else if (outcome instanceof Outcome.Unreachable unreachable) {
       retry("Cannot reach the function: " + unreachable.reason() + ".");
+    } else if (outcome instanceof Outcome.Dropped dropped) {
+      retry("Cannot reach the function: " + dropped.reason() + ".");
     } else {
       retry("This server was too slow to send an event, and reads it again.");
     }

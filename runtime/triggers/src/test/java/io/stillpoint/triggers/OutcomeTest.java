@@ -65,10 +65,17 @@ class OutcomeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {302, 401, 404, 429, 502, 503})
+  @ValueSource(ints = {302, 401, 404, 429, 503})
   void blamesNoRecordForAnOutage(int status) {
     assertInstanceOf(Outcome.Unreachable.class, of(status, ""));
     assertInstanceOf(Outcome.Unreachable.class, of(status, "{'errorMessage':'Try later'}"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {502, 504})
+  void leavesOpenWhoIsToBlameForErrorOfProxy(int status) {
+    assertInstanceOf(Outcome.Dropped.class, of(status, ""));
+    assertInstanceOf(Outcome.Dropped.class, of(status, "{'errorMessage':'Try later'}"));
   }
 
   @ParameterizedTest

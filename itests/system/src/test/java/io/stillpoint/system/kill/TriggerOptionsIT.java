@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -128,6 +129,28 @@ class TriggerOptionsIT {
             .toList());
     assertTrue(server.command("trigger:list").contains(error));
     server.awaitOutput("(" + error + ")");
+  }
+
+  @Test
+  void givesUpRecordThatGetsNoAnswerButNoneDuringOutage() throws Exception {
+    AtomicInteger outage = new AtomicInteger(3);
+    String url =
+        function(
+            "drop",
+            keys -> {
+              if (outage.getAndDecrement() > 0 || keys.contains("drop")) {
+                throw new IllegalStateException("closes the connection");
+              }
+              return keys.contains("proxy") ? new Reply(502, "") : OK;
+            });
+    createTable("Dropped");
+    String id =
+        create("Dropping", url, "--dead-letter-table=Dropped", "--retries=0", "--batch-size=1");
+
+    List.of("a", "drop", "proxy", "z").forEach(key -> put("Dropping", key, 0));
+
+    await("both good records", () -> status(id).get("delivered").asInt() == 2);
+    assertEquals(2, sdk.scan(scan -> scan.tableName("Dropped")).count());
   }
 
   @Test
