@@ -1,7 +1,12 @@
 package io.stillpoint.triggers;
 
+import static io.stillpoint.engine.codec.FieldType.listOf;
+import static io.stillpoint.engine.codec.FieldType.objectOf;
+
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import io.stillpoint.engine.feature.DevelopmentInstance;
 import io.stillpoint.engine.feature.FeatureHost;
@@ -12,10 +17,9 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.triggers.admin.Triggers;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -33,24 +37,31 @@ import org.slf4j.LoggerFactory;
 public final class TriggerRenewal implements ResetListener {
   private static final Logger LOG = LoggerFactory.getLogger(TriggerRenewal.class);
 
+  static final RecordCodec<List<Trigger>> ENDED =
+      RecordCodec.json(
+          "triggers of a reset",
+          fields -> fields.required("triggers", listOf(objectOf(Trigger.LAYOUT)), all -> all));
+
   private final DevelopmentInstance instance;
   private final FeatureHost host;
   private final DeploymentStore store;
   private final Triggers triggers;
 
-  /** The deleted triggers that have no successor yet. They outlast a reset that fails. */
-  private final Queue<Trigger> ended = new ConcurrentLinkedQueue<>();
+  /** The deleted triggers that have no successor yet. They outlast a failed reset and a kill. */
+  private final LocalState.Section<List<Trigger>> ended;
 
   @Activate
   public TriggerRenewal(
       @Reference DevelopmentInstance instance,
       @Reference FeatureHost host,
       @Reference DeploymentStore store,
-      @Reference Triggers triggers) {
+      @Reference Triggers triggers,
+      @Reference LocalState local) {
     this.instance = instance;
     this.host = host;
     this.store = store;
     this.triggers = triggers;
+    ended = local.section("reset-triggers", ENDED, List.of());
     instance.addListener(this);
   }
 
@@ -69,8 +80,9 @@ public final class TriggerRenewal implements ResetListener {
   private void end(Predicate<Trigger> obsolete) {
     for (Trigger trigger : Trigger.allOf(store.known().content())) {
       if (obsolete.test(trigger)) {
+        ended.setWithoutSync(
+            Stream.concat(ended.get().stream(), Stream.of(trigger)).distinct().toList());
         triggers.delete(trigger.id());
-        ended.add(trigger);
       }
     }
   }
@@ -94,21 +106,29 @@ public final class TriggerRenewal implements ResetListener {
   @Override
   public List<String> afterSeeding() {
     List<String> lines = new ArrayList<>();
-    for (Trigger old = ended.poll(); old != null; old = ended.poll()) {
-      try {
-        // Clients may have written to the new table already.
-        String id = triggers.create(old.definition(), new Triggers.Start.TrimHorizon());
-        lines.add(id + " replaces " + old.id() + ".");
-      } catch (AdminException e) {
-        // Test harnesses do not show the response of a reset that succeeds.
-        LOG.warn(
-            "The reset has deleted {}. To keep a trigger, put its tables and stream in the seed. {}",
-            old.id(),
-            e.getMessage());
-        lines.add("Deleted " + old.id() + ". " + e.getMessage());
+    for (Trigger old : ended.get()) {
+      // A reset can stop before it deletes the trigger.
+      if (Trigger.find(store.known().content(), old.id()).isEmpty()) {
+        lines.add(replace(old));
       }
+      ended.setWithoutSync(ended.get().stream().skip(1).toList());
     }
     return lines;
+  }
+
+  private String replace(Trigger old) {
+    try {
+      // Clients may have written to the new table already.
+      String id = triggers.create(old.definition(), new Triggers.Start.TrimHorizon());
+      return id + " replaces " + old.id() + ".";
+    } catch (AdminException e) {
+      // Test harnesses do not show the response of a reset that succeeds.
+      LOG.warn(
+          "The reset has deleted {}. To keep a trigger, put its tables and stream in the seed. {}",
+          old.id(),
+          e.getMessage());
+      return "Deleted " + old.id() + ". " + e.getMessage();
+    }
   }
 
   @Deactivate

@@ -38,6 +38,10 @@ class TriggerGoldenTest {
             Optional.of("t1")),
         Trigger.CODEC);
     Golden.assertSameBytes(
+        "reset-triggers.json",
+        List.of(Trigger.CODEC.decode(Golden.read("trigger.json"))),
+        TriggerRenewal.ENDED);
+    Golden.assertSameBytes(
         "trigger-checkpoint.json",
         List.of(
             new ShardState(

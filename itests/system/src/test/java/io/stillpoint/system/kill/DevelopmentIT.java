@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -81,15 +82,11 @@ class DevelopmentIT {
                     .toString()
                     .contains("LatestRestorable"));
       }
-      HttpRequest reset =
-          HttpRequest.newBuilder(server.endpoint())
-              .headers(
-                  "Content-Type", "application/x-amz-json-1.0", "X-Amz-Target", "Stillpoint.Reset")
-              .POST(HttpRequest.BodyPublishers.ofString("{}"))
-              .build();
       assertContains(
           "UnknownOperation",
-          HttpClient.newHttpClient().send(reset, HttpResponse.BodyHandlers.ofString()).body());
+          HttpClient.newHttpClient()
+              .send(resetOf(server), HttpResponse.BodyHandlers.ofString())
+              .body());
       assertContains("--dev", server.shell("dev:reset"));
       signIn(
           server, AdminClient.parse(server.command("console:token --json")).get("token").asText());
@@ -121,6 +118,31 @@ class DevelopmentIT {
                 ServerProcess.startWith("--data=" + data, "--seed=" + seed, "--start-timeout=40"));
 
     assertContains("not ready after 40 s: waiting for the seed", exit.getMessage());
+  }
+
+  @Test
+  @Tag("slow")
+  void keepsTriggerWhenKilledDuringReset() throws Exception {
+    String[] options = {"--dev", "--data=" + data, "--seed=" + seed};
+    String url = "http://127.0.0.1:1/hook";
+    try (ServerProcess server = ServerProcess.startWith(options);
+        DynamoDbClient sdk = Workloads.connect(server)) {
+      server.command("trigger:create Orders --url " + url);
+      // The reset loads this table after it has deleted the trigger.
+      Files.writeString(seed.resolve("Large.table.json"), TABLE);
+      Files.write(
+          seed.resolve("Large.jsonl"),
+          IntStream.range(0, 50_000).mapToObj(id -> json("{'id':'" + id + "'}")).toList());
+      HttpClient.newHttpClient().sendAsync(resetOf(server), HttpResponse.BodyHandlers.discarding());
+      await("the new table", () -> sdk.listTables().tableNames().contains("Large"));
+      server.kill();
+    }
+    Files.delete(seed.resolve("Large.jsonl"));
+
+    try (ServerProcess server = ServerProcess.startWith(options)) {
+      assertContains(url, server.command("trigger:list"));
+      assertContains(" replaces trigger-", server.command("dev:reset"));
+    }
   }
 
   @Test
@@ -283,6 +305,13 @@ class DevelopmentIT {
 
   private static String json(String text) {
     return text.replace('\'', '"');
+  }
+
+  private static HttpRequest resetOf(ServerProcess server) {
+    return HttpRequest.newBuilder(server.endpoint())
+        .headers("Content-Type", "application/x-amz-json-1.0", "X-Amz-Target", "Stillpoint.Reset")
+        .POST(HttpRequest.BodyPublishers.ofString("{}"))
+        .build();
   }
 
   private static void assertContains(String expected, String actual) {

@@ -136,6 +136,8 @@ public final class Seeder implements Seeds {
     if (failed) {
       throw new AdminException(String.join("\n", lines));
     }
+    // The server may have been killed during a reset.
+    development.listeners().forEach(listener -> lines.addAll(listener.afterSeeding()));
     return lines;
   }
 

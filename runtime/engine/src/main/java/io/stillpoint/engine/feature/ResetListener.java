@@ -12,6 +12,6 @@ public interface ResetListener {
   /** Runs when the old tables and streams are gone, before the seed is loaded. */
   void afterClearing();
 
-  /** Runs when the seed is complete, and returns sentences for the developer. */
+  /** Runs when the seed is complete, also at a start, and returns sentences for the developer. */
   List<String> afterSeeding();
 }
