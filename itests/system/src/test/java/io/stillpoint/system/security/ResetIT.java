@@ -147,6 +147,34 @@ class ResetIT {
   }
 
   @Test
+  void refusesBackupStoreOutsideItsDataFolder(@TempDir Path store) throws Exception {
+    String output = server.shell("setting:set", "backup.store=" + store);
+    assertTrue(output.contains("with --dev"), output);
+
+    Path file = server.data().resolve("etc/io.stillpoint.backup.cfg");
+    Files.writeString(file, "store=" + server.data().relativize(store));
+    try {
+      Workloads.await("the refusal", () -> server.shell("health:check").contains("with --dev"));
+    } finally {
+      Files.delete(file);
+    }
+    Workloads.await("the removal", () -> !server.shell("health:check").contains("with --dev"));
+  }
+
+  @Test
+  void refusesBucketThatCannotBeReached() throws Exception {
+    Path secret = Files.writeString(server.data().resolve("secret"), "secret");
+    String output =
+        server.shell(
+            "setting:set",
+            "backup.bucket.files.location=s3://files",
+            "backup.bucket.files.endpoint=http://127.0.0.1:1",
+            "backup.bucket.files.accessKey=key",
+            "backup.bucket.files.secretKey=file:" + secret);
+    assertTrue(output.contains("The test of the bucket 'files' failed"), output);
+  }
+
+  @Test
   void refusesWhatWebPagesCanSend() {
     call("PutItem", PUT);
     resetRequest().withHeader("Origin", "https://evil.example").send();

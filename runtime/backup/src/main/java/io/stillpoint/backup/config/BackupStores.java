@@ -13,6 +13,7 @@ import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.config.ConfigurationProperties;
 import io.stillpoint.server.config.ConfigurationTracker;
+import io.stillpoint.server.config.Development;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -40,6 +41,7 @@ public final class BackupStores {
   private static final Logger LOG = LoggerFactory.getLogger(BackupStores.class);
 
   private final Path dataFolder;
+  private final boolean development;
   private final S3Connector s3;
   private final ConfigurationTracker status;
   private final @Nullable DeploymentStore deployment;
@@ -66,6 +68,7 @@ public final class BackupStores {
       @Nullable BundleContext context) {
     status = new ConfigurationTracker(context, BackupSettings.PID);
     this.dataFolder = dataFolder;
+    development = context != null && Development.isEnabled(context::getProperty);
     this.s3 = s3;
     this.deployment = deployment;
     configure(configuration);
@@ -98,7 +101,7 @@ public final class BackupStores {
       return;
     }
     try {
-      BackupSettings parsed = BackupSettings.of(configuration, dataFolder);
+      BackupSettings parsed = parse(configuration);
       settings = parsed;
       storeIsSet = !BackupSettings.storeKeys(configuration).isEmpty();
       problem = null;
@@ -112,6 +115,22 @@ public final class BackupStores {
       LOG.error("{}", problem);
       status.rejected(reason);
     }
+  }
+
+  /**
+   * Parses settings for this server. Any client of a development server can delete backups, so its
+   * store must not be one that a real deployment could use (DEV-6).
+   *
+   * @throws IllegalArgumentException if they are invalid
+   */
+  BackupSettings parse(Map<String, String> configuration) {
+    BackupSettings parsed = BackupSettings.of(configuration, dataFolder);
+    if (development
+        && !new StoreLocation(".", dataFolder.toAbsolutePath(), null).contains(parsed.store())) {
+      throw new IllegalArgumentException(
+          "store must be inside the data folder of a server with --dev. To use another backup store, start a server without --dev");
+    }
+    return parsed;
   }
 
   @Deactivate
@@ -209,6 +228,11 @@ public final class BackupStores {
     String key = "probe-" + UUID.randomUUID();
     store.put(key, Bytes.utf8(key));
     store.delete(key);
+  }
+
+  /** Lists a bucket that is not in use yet. Writes nothing, because imports need only read it. */
+  void probe(BackupSettings.Bucket bucket) {
+    open(bucket.location()).list("probe-" + UUID.randomUUID());
   }
 
   private BackupStore open(StoreLocation location) {

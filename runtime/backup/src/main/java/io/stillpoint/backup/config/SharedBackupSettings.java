@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -48,12 +49,13 @@ public final class SharedBackupSettings implements SharedSettings {
 
   @Override
   public void validate(Map<String, String> values) {
-    BackupSettings.of(values, dataFolder);
+    stores.parse(values);
   }
 
   @Override
   public void probe(Map<String, String> before, Map<String, String> after) {
     requireSecrets(after);
+    probeChangedBuckets(before, after);
     // The test writes a file, which a clone must not do in its original's store.
     if (host.isolation().isEmpty()
         && !BackupSettings.storeKeys(before).equals(BackupSettings.storeKeys(after))) {
@@ -62,6 +64,22 @@ public final class SharedBackupSettings implements SharedSettings {
       } catch (BackupException e) {
         throw new AdminException(
             "The test of the backup store failed, and nothing was saved: " + e.getMessage());
+      }
+    }
+  }
+
+  private void probeChangedBuckets(Map<String, String> before, Map<String, String> after) {
+    for (var bucket : BackupSettings.of(after, dataFolder).buckets().entrySet()) {
+      LocationKeys keys = LocationKeys.BUCKETS.named(bucket.getKey());
+      if (Stream.concat(Stream.of(keys.location().key()), keys.s3Keys().stream())
+          .anyMatch(key -> !Objects.equals(before.get(key), after.get(key)))) {
+        try {
+          stores.probe(bucket.getValue());
+        } catch (BackupException e) {
+          throw new AdminException(
+              "The test of the bucket '%s' failed, and nothing was saved: %s"
+                  .formatted(bucket.getKey(), e.getMessage()));
+        }
       }
     }
   }
