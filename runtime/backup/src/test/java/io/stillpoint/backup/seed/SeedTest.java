@@ -47,7 +47,7 @@ class SeedTest {
   private static final String TEMPLATE =
       """
       Parameters:
-        Stage: {Type: String, Default: dev}
+        Stage: {Type: String, Default: dev, AllowedValues: [dev, prod]}
         Names: {Type: CommaDelimitedList, Default: 'one, two'}
         Open: {Type: String}
         Stored: {Type: 'AWS::SSM::Parameter::Value<String>', Default: key}
@@ -120,6 +120,13 @@ class SeedTest {
     parameters = Map.of(name, value);
     writeTemplate("TableName: " + function);
     assertEquals(Map.of("given", 0L), counts());
+  }
+
+  @Test
+  void refusesValueThatTemplateDoesNotAllow() throws IOException {
+    parameters = Map.of("Stage", "prd");
+    writeTemplate("TableName: !If [Prod, one, other]");
+    assertRefused("the parameter 'Stage' must be one of dev, prod");
   }
 
   @Test

@@ -131,9 +131,23 @@ final class Intrinsics {
     Node parameter = template.get("Parameters").get(name);
     String type = parameter.get("Type").or("String").text();
     Node value = result(at, parameters.get(name).orElseGet(() -> defaultOf(name, type, at)));
-    return type.contains("CommaDelimitedList") || type.contains("List<")
-        ? split(value, " *, *")
-        : value;
+    if (!type.contains("CommaDelimitedList") && !type.contains("List<")) {
+      return requireAllowed(name, type, value);
+    }
+    return split(value, " *, *").map(each -> requireAllowed(name, type, each));
+  }
+
+  /** For a parameter in Systems Manager, AllowedValues lists keys and not values. */
+  private Node requireAllowed(String name, String type, Node value) {
+    List<String> allowed =
+        template.get("Parameters").get(name).get("AllowedValues").elements().stream()
+            .map(each -> evaluate(each).text())
+            .toList();
+    if (!allowed.isEmpty() && !allowed.contains(value.text()) && !type.startsWith("AWS::SSM::")) {
+      throw value.error(
+          "the parameter '" + name + "' must be one of " + String.join(", ", allowed));
+    }
+    return value;
   }
 
   private String defaultOf(String name, String type, Node at) {
