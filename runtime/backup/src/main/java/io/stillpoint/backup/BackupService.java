@@ -324,7 +324,16 @@ public final class BackupService implements AutoCloseable {
     } catch (ServiceException | TransientException e) {
       if (!(e instanceof ServiceException service
           && service.type() == ErrorType.INTERNAL_SERVER_ERROR)) {
-        jobs().withdraw(job, Problem.ofFailure(e, Throwables.message(e)));
+        // Servers that start together with one seed race for the name, and nothing has failed.
+        boolean nameTaken =
+            e instanceof ServiceException refusal && refusal.type() == ErrorType.RESOURCE_IN_USE;
+        jobs()
+            .withdraw(
+                job,
+                nameTaken
+                    ? Problem.of(
+                        Problem.Code.CANCELED, "Another request has created the table first.")
+                    : Problem.ofFailure(e, Throwables.message(e)));
       }
       throw e;
     } finally {

@@ -25,6 +25,8 @@ import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.deployment.LocalState;
+import io.stillpoint.engine.deployment.RecordSigner;
+import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
@@ -44,8 +46,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -82,6 +86,7 @@ final class BackupServer implements AutoCloseable {
 
   final Client client;
   volatile Consumer<BackupStep> onStep = step -> {};
+  volatile Runnable beforeSigning = () -> {};
   private final Path folder;
   private final TestBackend backend;
   private final EngineService requests;
@@ -109,7 +114,7 @@ final class BackupServer implements AutoCloseable {
             engine.host,
             source,
             stores,
-            signatures,
+            observedSigner(),
             // A checkpoint follows every batch.
             Duration.ZERO,
             StepListeners.of(
@@ -150,6 +155,31 @@ final class BackupServer implements AutoCloseable {
     BackupFeature feature = new BackupFeature(service, operations);
     requests.setFeatures(() -> List.of(feature));
     client = new Client(requests);
+  }
+
+  private RecordSigner observedSigner() {
+    return new RecordSigner() {
+      @Override
+      public void sign(List<SensitiveRecord> records) {
+        beforeSigning.run();
+        signatures.sign(records);
+      }
+
+      @Override
+      public Optional<String> findProblem(SensitiveRecord record) {
+        return signatures.findProblem(record);
+      }
+
+      @Override
+      public void revoke(String key) {
+        signatures.revoke(key);
+      }
+
+      @Override
+      public void register(String kind, Supplier<List<SensitiveRecord>> records) {
+        signatures.register(kind, records);
+      }
+    };
   }
 
   void createTable(String table, int items, int itemBytes) {

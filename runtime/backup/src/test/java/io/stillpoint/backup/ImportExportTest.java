@@ -15,6 +15,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.backup.files.ImportReader;
 import io.stillpoint.backup.files.ItemSource;
+import io.stillpoint.backup.files.LocalFiles;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.admin.AdminException;
@@ -26,6 +27,7 @@ import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.testing.Waits;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.FileFormat;
 import io.stillpoint.protocol.model.ImportFormat;
 import java.io.IOException;
@@ -93,6 +95,28 @@ class ImportExportTest extends BackupFixture {
 
   private String scan(String table) {
     return server.client.ok("Scan", "{'TableName':'" + table + "'}");
+  }
+
+  /** Two servers that start together with one seed race in this way. */
+  @Test
+  @Tag("DEV-1")
+  void cancelsImportThatLosesRaceForItsName() throws IOException {
+    server.createTable("Raced", 0, 0);
+    TableDefinition table = TableDocument.decode(server.stored("Raced").document());
+    server.client.ok("DeleteTable", "{'TableName':'Raced'}");
+    server.awaitAbsent("Raced");
+    Path items = Files.writeString(folder.resolve("items.json"), "[]");
+    BackupJob job =
+        server
+            .service
+            .newJob(BackupJob.Kind.IMPORT, table)
+            .with(BackupJob.Parameter.PATH, LocalFiles.encode(List.of(items)))
+            .with(BackupJob.Parameter.FORMAT, LocalFiles.BY_NAME.encode());
+    server.beforeSigning = () -> server.createTable("Raced", 1, 1);
+
+    assertThrows(ServiceException.class, () -> server.service.startLoading(job, "local"));
+
+    server.expect(job.id(), "CANCELED");
   }
 
   @Test

@@ -72,12 +72,13 @@ public final class JobStore {
   }
 
   /**
-   * Records as failed a job that cannot succeed, because the request that added it has failed. Also
-   * cancels the job, so that its owner cleans up.
+   * Records as failed or canceled a job that cannot succeed, because the request that added it has
+   * failed. Also cancels the job, so that its owner cleans up.
    */
   public void withdraw(String id, Bytes payload, Problem reason) {
     Job job = unowned(id, payload, Job.State.READY);
-    remember(job, JobProgress.of(job).ended(new Outcome(Stage.FAILED, reason, clock.instant())));
+    Stage stage = JobHandler.Step.Ended.stopped(reason).stage();
+    remember(job, JobProgress.of(job).ended(new Outcome(stage, reason, clock.instant())));
     cancel(id);
   }
 
