@@ -10,6 +10,7 @@ import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.JobState;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.dynamodb.FeatureErrors;
@@ -74,11 +75,25 @@ record BackupJobKind(BiFunction<BackupJob, JobHandler.Attempt, JobHandler> handl
   @Override
   public JobDescription describe(JobReport report) {
     BackupJob job = BackupJob.of(report.job());
-    return new JobDescription(job.kind().label(), titleOf(job.kind()), stateOf(job.kind(), report))
+    JobState state = stateOf(job.kind(), report);
+    return new JobDescription(job.kind().label(), titleOf(job.kind()), state)
+        .progress(progressOf(report, state), report.bytes())
         .id(job.id())
         .table(job.table().account(), job.table().name())
         .startedAt(job.requested())
         .actions(job.kind() == BackupJob.Kind.DELETE ? List.of() : List.of(JobAction.CANCEL));
+  }
+
+  /** The rate of the final merge alone would overstate how fast a finished backup was. */
+  private static Progress progressOf(JobReport report, JobState state) {
+    return report
+        .outcome()
+        .filter(end -> state == Phase.MERGING && end.time().isAfter(report.startedAt()))
+        .map(
+            end ->
+                new Progress(
+                    report.progress().done(), 0, Duration.between(report.startedAt(), end.time())))
+        .orElse(report.progress());
   }
 
   private static JobState stateOf(BackupJob.Kind kind, JobReport report) {

@@ -88,6 +88,24 @@ class LoggedBackupTest extends BackupFixture {
   }
 
   @Test
+  void reportsRateOfWholeBackup() {
+    server.createTable(TABLE, ITEMS, 1);
+    refuseSnapshots();
+    List<Instant> times = new CopyOnWriteArrayList<>();
+    server.onStep =
+        step -> {
+          if (step == BackupStep.COPY_CHECKPOINTED) {
+            times.add(Instant.now());
+          }
+        };
+
+    Duration reported = server.expect(server.startBackup(), "COMPLETED").progress().elapsed();
+
+    Duration observed = Duration.between(times.get(0), times.get(times.size() - 1));
+    assertTrue(reported.toMillis() >= observed.toMillis(), reported + " of " + observed);
+  }
+
+  @Test
   void backsUpEmptyTable() throws IOException {
     server.createTable(TABLE, 0, 1);
     refuseSnapshots();
