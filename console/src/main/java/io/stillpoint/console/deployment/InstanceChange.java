@@ -6,11 +6,15 @@ import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.job.RolloutOption;
 import io.stillpoint.engine.admin.Permission;
+import io.stillpoint.engine.admin.Snapshots;
 import io.stillpoint.plugins.SharedConfiguration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,9 +27,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     header = "Changes settings of an instance on all servers.",
     description =
-        "Tests them first. Each server then restarts the instance while its requests wait. The home is changed only in this server's file, even while it is down.",
+        "Tests them first. Each server then restarts the instance while its requests wait, which ends a running snapshot:export. The home is changed only in this server's file, even while it is down.",
     footer = {"  instance:change main connections=20 --unset port"})
 public final class InstanceChange extends ConfigurationCommand {
+  @Reference volatile Optional<Snapshots> snapshotService;
+
   @Parameters(index = "0", paramLabel = "INSTANCE", description = "The instance's name.")
   String name;
 
@@ -42,6 +48,19 @@ public final class InstanceChange extends ConfigurationCommand {
 
   @Override
   protected String execute() {
+    // Read first, because the change closes the snapshots.
+    String warnings =
+        snapshotService.map(Snapshots::list).orElse(List.of()).stream()
+            .filter(snapshot -> snapshot.instance().equals(name))
+            .map(
+                snapshot ->
+                    "\nWarning: the instance's restart ends the snapshot of '%s' (%s). Check job:list."
+                        .formatted(snapshot.table(), snapshot.purpose()))
+            .collect(Collectors.joining());
+    return change() + warnings;
+  }
+
+  private String change() {
     SharedConfiguration.Change change = configuration().changeInstance(name, edit(settings, unset));
     if (change instanceof SharedConfiguration.Change.Written written) {
       return "Changed the home instance '%s' in %s. Any other servers have their own file."
