@@ -79,7 +79,7 @@ function jobRow(job) {
 export function recentJobs(test) {
   const isRoutine = (job) => job.stage === 'CONTINUOUS' && !job.problem;
   const jobs = use('jobs').data?.filter((job) => test(job) && !isRoutine(job)) ?? [];
-  const last = jobs.findLast((job) => job.finished);
+  const last = jobs.findLast((job) => job.finished && job.kind !== 'swap');
   const matters = last && (last.stage === 'FAILED' || Date.now() - Date.parse(last.startedAt) < RECENT_MILLIS);
   const swaps = use('swaps').data ?? [];
   const rows = [
@@ -115,7 +115,7 @@ function endedSwaps(swaps) {
 }
 
 function endedJobs(jobs) {
-  const ended = jobs.filter((job) => job.finished).reverse();
+  const ended = jobs.filter((job) => job.finished && job.kind !== 'swap').reverse();
   if (ended.length === 0) return empty('No job ended in the last day');
   return paged('ended', ended, PAGE_SIZE, (page) => table(page, {
     Table: (job) => [nameOf(job), problem(job.problem)],

@@ -61,7 +61,8 @@ class SwapCommandsTest {
         Instant.EPOCH,
         lost,
         Optional.empty(),
-        state == State.CUT_OVER && !lost ? List.of(JobAction.BACK, JobAction.FINISH) : List.of());
+        state == State.CUT_OVER && !lost ? List.of(JobAction.BACK, JobAction.FINISH) : List.of(),
+        Optional.empty());
   }
 
   private static TestShell shell(Map<String, ?> results) {

@@ -7,6 +7,8 @@ import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats and follows jobs for the shell's commands. */
 public final class JobDisplay {
@@ -91,6 +93,11 @@ public final class JobDisplay {
 
   private static boolean isRollout(JobSummary job) {
     return job.kind().equals("rollout");
+  }
+
+  /** Returns a new line for each job that a command has started. */
+  public static String nameIds(Stream<String> ids) {
+    return ids.distinct().map(id -> "\nJob: " + id).collect(Collectors.joining());
   }
 
   /** Says why a job did not complete. */

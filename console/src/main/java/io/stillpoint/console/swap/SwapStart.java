@@ -9,6 +9,7 @@ import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.console.job.JobDisplay;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Backends;
@@ -101,7 +102,11 @@ public final class SwapStart extends ShellCommand {
     List<SwapSummary> started = begin(swaps, tablesByAccount);
     BatchLimitWarning.print(
         backendService, started.stream().map(SwapSummary::servingInstance), target);
-    return output.render(started, SwapFormatter::formatSwaps);
+    return output.render(
+        started,
+        all ->
+            SwapFormatter.formatSwaps(all)
+                + JobDisplay.nameIds(all.stream().flatMap(swap -> swap.job().stream())));
   }
 
   private List<SwapPlan> plan(Swaps swaps, Map<String, List<String>> tablesByAccount) {

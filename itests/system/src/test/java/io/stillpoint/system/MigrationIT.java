@@ -63,6 +63,7 @@ class MigrationIT {
 
       String started = start.apply("migrating --as=migrated");
       assertTrue(started.contains("Started"), started);
+      assertTrue(admin.shell("job:list").contains(started.split("Job: ")[1].strip()), started);
       source.write(20);
       assertTrue(
           admin

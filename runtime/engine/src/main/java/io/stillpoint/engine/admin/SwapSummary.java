@@ -24,6 +24,7 @@ import java.util.OptionalLong;
  *     neither finished nor reversed before {@code recover}
  * @param problem the reason why the swap is waiting or was aborted, or empty
  * @param actions what an operator can do with the whole swap now
+ * @param job the ID of the job that works on the swap; empty while there is none
  */
 public record SwapSummary(
     String id,
@@ -45,7 +46,8 @@ public record SwapSummary(
     Instant updatedAt,
     boolean needsRecovery,
     Optional<String> problem,
-    List<JobAction> actions) {
+    List<JobAction> actions,
+    Optional<String> job) {
 
   /** The state of a swap. */
   public enum State {

@@ -126,6 +126,15 @@ public final class JobRunner implements AutoCloseable {
     }
   }
 
+  /**
+   * Like {@link #submit}, but blocks for the first attempt, so that the caller can list the job.
+   */
+  public void submitNow(String name, Bytes payload) {
+    if (pending.put(name, payload) == null) {
+      addPending(name);
+    }
+  }
+
   private void addPending(String name) {
     // Remove first, so that a concurrent submission triggers another attempt.
     Bytes payload = pending.remove(name);

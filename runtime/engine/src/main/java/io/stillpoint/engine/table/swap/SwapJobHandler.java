@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,7 @@ final class SwapJobHandler implements JobHandler {
 
   private final SwapContext context;
   private final String key;
+  private final Consumer<Step> save;
   private final Runnable onClose;
   private final Map<TableId, TableMover> movers = new HashMap<>();
   private final JobBudget.Claim claim;
@@ -56,10 +58,12 @@ final class SwapJobHandler implements JobHandler {
   private @Nullable Countdown routesExpired;
 
   /** Creates the handler for the swap record with the given key. */
-  SwapJobHandler(SwapContext context, String key, Bytes position, Runnable onClose) {
+  SwapJobHandler(
+      SwapContext context, String key, Bytes position, Consumer<Step> save, Runnable onClose) {
     this.context = context;
     this.key = key;
     this.position = position;
+    this.save = save;
     this.onClose = onClose;
     claim = context.backends().budget().claim(Category.TRANSFER, () -> "swap of " + tableName);
   }
@@ -152,7 +156,9 @@ final class SwapJobHandler implements JobHandler {
     record
         .members()
         .forEach(member -> context.onStep().accept(new SwapStep.Event(member.name(), step)));
-    return done(outcomeOf(settled));
+    save.accept(new Step.More(SwapResult.CODEC.encode(SwapResult.of(record))));
+    return new Step.Ended(
+        outcomeOf(settled), Problem.forOperator(Problem.Code.FAILURE, settled.problem()));
   }
 
   /** Returns how the job that has settled a record ended. */
@@ -168,12 +174,12 @@ final class SwapJobHandler implements JobHandler {
     return settled.problem().isEmpty() ? Stage.CANCELED : Stage.FAILED;
   }
 
-  /** Stores the outcome with the job, because the next command or swap changes the record. */
+  /** Ends a job that has found nothing left to do. The history does not list such a job. */
   private static Step done(Stage outcome) {
     return new Step.Done(Bytes.utf8(outcome.name()));
   }
 
-  /** Returns the outcome of a job that is done. */
+  /** Returns the outcome that {@link #done} has stored. */
   static Stage outcomeOf(Job done) {
     return Stage.valueOf(done.result().utf8());
   }

@@ -5,7 +5,6 @@ import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
-import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.deployment.MetadataCollection;
@@ -53,9 +52,9 @@ public final class SwapJobs implements JobKind, AutoCloseable {
     scheduler.repeat(this::poll, POLL_INTERVAL, POLL_INTERVAL);
   }
 
-  /** Submits a job for the swap unless one is already queued or running. Does not block. */
+  /** Submits a job for the swap unless one is already queued or running. Blocks. */
   public void submit(SwapRecord record) {
-    runner.submit("swap/" + record.key(), Bytes.utf8(record.key()));
+    runner.submitNow("swap/" + record.key(), Bytes.utf8(record.key()));
   }
 
   private void pollSoon() {
@@ -84,34 +83,33 @@ public final class SwapJobs implements JobKind, AutoCloseable {
 
   @Override
   public JobHandler resume(Job job, JobHandler.Attempt attempt) {
-    return new SwapJobHandler(context, keyOf(job), job.progress(), this::pollSoon);
+    return new SwapJobHandler(context, keyOf(job), job.progress(), attempt::save, this::pollSoon);
   }
 
   @Override
   public JobDescription describe(JobReport report) {
     Job job = report.job();
+    if (report.hasEnded()) {
+      return SwapResult.CODEC
+          .decode(job.progress())
+          .describe(report.outcome().orElseThrow().stage());
+    }
     boolean done = job.state() == Job.State.DONE;
-    SwapRecord record = context.records().find(keyOf(job)).orElse(null);
+    SwapRecord record = done ? null : context.records().find(keyOf(job)).orElse(null);
     if (record == null) {
       return new JobDescription(
           "swap", "Swap of " + keyOf(job), done ? SwapJobHandler.outcomeOf(job) : Stage.CANCELED);
     }
-    SwapRecord.Member member = record.currentMember();
 
-    SwapProgress stored = SwapProgress.of(member);
-    Progress progress =
-        done
-            ? new Progress(stored.items, 0, Duration.ZERO)
-            : SwapReporter.progressOf(record, member);
-    return new JobDescription(
-            "swap", titleOf(record), done ? SwapJobHandler.outcomeOf(job) : member.phase())
+    SwapRecord.Member member = record.currentMember();
+    return new JobDescription("swap", titleOf(record), member.phase())
         .table(record.account(), member.name())
-        .progress(progress, 0)
+        .progress(SwapReporter.progressOf(record, member), 0)
         .problem(Problem.forOperator(Problem.Code.FAILURE, record.problem()))
         .actions(SwapReporter.actionsOf(record));
   }
 
-  private static String titleOf(SwapRecord record) {
+  static String titleOf(SwapRecord record) {
     String other = record.currentMember().target();
     return switch (record.state()) {
       case MOVING -> "Swap to " + other;

@@ -87,7 +87,8 @@ final class SwapReporter {
             () ->
                 Problem.join(
                     problem(record, job), working ? overrun(member, progress) : Optional.empty())),
-        needsRecovery(record) ? List.of() : actionsOf(record));
+        needsRecovery(record) ? List.of() : actionsOf(record),
+        job.map(report -> report.job().id()));
   }
 
   private static SwapSummary.State stateOf(SwapRecord record) {
@@ -160,6 +161,7 @@ final class SwapReporter {
 
   private Optional<JobReport> jobOf(SwapRecord record) {
     return monitor.unfinished(SwapJobs.QUEUE).stream()
+        .filter(report -> !report.hasEnded())
         .filter(report -> SwapJobs.keyOf(report.job()).equals(record.key()))
         .findAny();
   }

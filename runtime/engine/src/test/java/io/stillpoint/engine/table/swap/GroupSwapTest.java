@@ -227,7 +227,8 @@ class GroupSwapTest {
                           Optional.empty(),
                           0))
                   .key();
-          SwapJobHandler late = new SwapJobHandler(server.context, key, Bytes.EMPTY, () -> {});
+          SwapJobHandler late =
+              new SwapJobHandler(server.context, key, Bytes.EMPTY, step -> {}, () -> {});
           await("the late swap has ended", () -> late.step() instanceof JobHandler.Step.Done);
         });
     swap(BOTH);

@@ -36,6 +36,14 @@ class SwapProgressGoldenTest {
   }
 
   @Test
+  void result() {
+    Golden.assertSameBytes(
+        "swap-result.json",
+        new SwapResult("Swap to right", Golden.ACCOUNT, "Music", 3),
+        SwapResult.CODEC);
+  }
+
+  @Test
   void progress() {
     SwapProgress progress = decode("swap-progress.json");
     assertEquals("r1", progress.run);

@@ -504,12 +504,20 @@ class SwapTest {
     assertEquals(Stage.CANCELED, jobs.await(aborted.id(), job -> true).stage());
 
     CompletableFuture<String> second = new CompletableFuture<>();
-    runOnceAt(SwapStep.VERIFIED, "Music", () -> second.complete(jobs.list().get(0).id()));
+    runOnceAt(
+        SwapStep.VERIFIED,
+        "Music",
+        () ->
+            second.complete(
+                jobs.list().stream().filter(job -> !job.finished()).findAny().orElseThrow().id()));
     swap("Music");
     assertEquals(
         List.of(JobAction.BACK, JobAction.FINISH),
         server.awaitState("Music", "CUT_OVER").actions());
     assertEquals(Stage.COMPLETED, jobs.await(second.join(), job -> true).stage());
+    assertEquals(
+        List.of("Abort of the swap to right", "Swap to right"),
+        jobs.list().stream().map(JobSummary::title).toList());
     assertEquals(Stage.CANCELED, jobs.await(aborted.id(), job -> true).stage());
   }
 
