@@ -8,6 +8,10 @@ import java.time.Duration;
  * Decides which recent expiry times a pass reads. A pass overlaps the previous one, because a
  * client can write an item that has just expired. While items keep expiring, the overlap is full of
  * deleted entries, so most passes then shorten it. Not thread-safe.
+ *
+ * <p>Passes move on after a failed read, which may have had too many deleted entries to skip. Once
+ * reads succeed again, one pass returns to the missed times. If that pass fails too, those times
+ * are left to the {@link HistoryWalk}.
  */
 final class RecentTimes {
   private static final long OVERLAP_SECONDS = 60;
@@ -23,6 +27,11 @@ final class RecentTimes {
   private long shortFrom;
 
   private Countdown fullDue;
+
+  /** The earliest epoch second that failed reads have missed, or the largest long. */
+  private long missedFrom = Long.MAX_VALUE;
+
+  private boolean returningToMissed;
 
   RecentTimes(EngineClock clock) {
     this.clock = clock;
@@ -50,7 +59,16 @@ final class RecentTimes {
 
   void endPass(SpanScan scan) {
     fullFrom = Math.min(fullFrom, scan.oldestUndeleted());
-    if (scan.deleted() == 0 || scan.hasFailed()) {
+    if (returningToMissed) {
+      returningToMissed = false;
+      missedFrom = Long.MAX_VALUE;
+    } else if (scan.hasFailedRead()) {
+      missedFrom = Math.min(missedFrom, scan.span().from());
+    } else if (missedFrom != Long.MAX_VALUE) {
+      returningToMissed = true;
+      fullFrom = Math.min(fullFrom, missedFrom);
+    }
+    if (returningToMissed || scan.deleted() == 0 || scan.hasFailed()) {
       fullDue = clock.after(Duration.ZERO);
     }
   }

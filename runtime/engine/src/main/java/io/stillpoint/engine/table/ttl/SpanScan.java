@@ -28,6 +28,7 @@ final class SpanScan {
    */
   record Part(int shard, KeyRange.OfPartition range, OptionalLong reached) {}
 
+  private final TimeSpan span;
   private final Deque<Part> remaining = new ArrayDeque<>();
 
   /** The slowest read of each shard. Any page may be the one that skips the deleted entries. */
@@ -39,6 +40,7 @@ final class SpanScan {
   private long oldestUndeleted = Long.MAX_VALUE;
 
   SpanScan(TimeSpan span) {
+    this.span = span;
     Arrays.fill(readTimes, Duration.ZERO);
     int first = ThreadLocalRandom.current().nextInt(0, ExpiryIndex.SHARDS);
     for (int i = 0; i < ExpiryIndex.SHARDS; i++) {
@@ -90,12 +92,20 @@ final class SpanScan {
             OptionalLong.of(ExpiryIndex.expiryOf(last))));
   }
 
+  TimeSpan span() {
+    return span;
+  }
+
   boolean isDone() {
     return remaining.isEmpty();
   }
 
+  boolean hasFailedRead() {
+    return failedReads > 0;
+  }
+
   boolean hasFailed() {
-    return failedReads > 0 || oldestUndeleted != Long.MAX_VALUE;
+    return hasFailedRead() || oldestUndeleted != Long.MAX_VALUE;
   }
 
   long deleted() {

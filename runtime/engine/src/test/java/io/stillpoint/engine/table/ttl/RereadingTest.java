@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Page;
@@ -76,6 +77,42 @@ class RereadingTest {
     scan.record(scan.next(1).get(0), failedDeletion(now - 900));
     recent.endPass(finish(scan, Duration.ZERO));
     assertEquals(now - 900, recent.beginPass(now).from());
+  }
+
+  @Test
+  @Tag("DDB-6")
+  void returnsToTheTimesOfAnOutage() {
+    assertEquals(now - 60, recoverFromOutage().beginPass(now + 601).from());
+  }
+
+  @Test
+  void leavesTimesThatStayUnreadableToTheHistory() {
+    RecentTimes recent = recoverFromOutage();
+    failPass(recent, now + 601);
+    completePass(recent, now + 602);
+    assertEquals(now + 542, recent.beginPass(now + 603).from());
+  }
+
+  /** Lets the reads fail for ten minutes, and then lets one pass succeed. */
+  private RecentTimes recoverFromOutage() {
+    RecentTimes recent = new RecentTimes(clock);
+    completePass(recent, now);
+    for (long time = now + 10; time < now + 600; time += 10) {
+      failPass(recent, time);
+    }
+    completePass(recent, now + 600);
+    return recent;
+  }
+
+  private static void completePass(RecentTimes recent, long time) {
+    recent.endPass(finish(new SpanScan(recent.beginPass(time)), Duration.ZERO));
+  }
+
+  private static void failPass(RecentTimes recent, long time) {
+    SpanScan scan = new SpanScan(recent.beginPass(time));
+    var failure = new ExpiredItems.ReadFailed(new TransientException("down"), Duration.ZERO);
+    scan.next(ExpiryIndex.SHARDS).forEach(part -> scan.record(part, failure));
+    recent.endPass(scan);
   }
 
   @Test
