@@ -18,12 +18,14 @@ import io.stillpoint.cassandra.layout.Space;
 import io.stillpoint.cassandra.layout.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Reads pages of committed entries, which need not be from one instant. The caller checks the
  * revision afterward. Thread-safe.
  */
-record RangeReader(Database database, CommitProtocol protocol, OutboxReader outbox) {
+final class RangeReader {
   // A space is measured exactly unless its sample reaches the partition count and one of the other
   // limits.
   private static final int SAMPLE_PARTITIONS = 500;
@@ -36,16 +38,44 @@ record RangeReader(Database database, CommitProtocol protocol, OutboxReader outb
   /** Fewer partitions say nothing about the rest of the ring. */
   private static final int MIN_PARTITIONS = 5;
 
+  private final Database database;
+  private final CommitProtocol protocol;
+  private final OutboxReader outbox;
+
+  /** The rows to fetch first in each space whose latest rows were too large for the default. */
+  private final Map<Space, Integer> smallerFetches = new ConcurrentHashMap<>();
+
+  RangeReader(Database database, CommitProtocol protocol, OutboxReader outbox) {
+    this.database = database;
+    this.protocol = protocol;
+    this.outbox = outbox;
+  }
+
   /**
    * Reads a page. It ends early at a row without an entry once half of the time has passed, so that
    * a long run of deleted rows cannot cost the caller the entries found so far. An empty page never
    * ends early, because the caller would have no key to resume from.
    */
   Page read(Space space, RangeRequest request, Deadline deadline) {
-    RowSource scanner =
-        space.number() == Spaces.PENDING
-            ? outbox.open(space, request.range(), request.consistent(), deadline)
-            : RowScanner.open(database, space, request.range(), request.consistent(), deadline);
+    if (space.number() == Spaces.PENDING) {
+      return fill(
+          outbox.open(space, request.range(), request.consistent(), deadline), request, deadline);
+    }
+    RowScanner scanner =
+        RowScanner.open(database, space, request.range(), request.consistent(), deadline);
+    scanner.fetchRows(smallerFetches.getOrDefault(space, RowScanner.FIRST_FETCH_ROWS));
+    try {
+      return fill(scanner, request, deadline);
+    } finally {
+      if (scanner.fetchRows() < RowScanner.FIRST_FETCH_ROWS) {
+        smallerFetches.put(space, scanner.fetchRows());
+      } else {
+        smallerFetches.remove(space);
+      }
+    }
+  }
+
+  private Page fill(RowSource scanner, RangeRequest request, Deadline deadline) {
     List<Entry> entries = new ArrayList<>();
     long bytes = 0;
     long skipped = 0;

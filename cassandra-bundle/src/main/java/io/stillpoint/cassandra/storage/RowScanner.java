@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * limit to the sizes that it sees. Not thread-safe.
  */
 final class RowScanner implements RowSource {
-  private static final int FIRST_FETCH_ROWS = 32;
+  static final int FIRST_FETCH_ROWS = 32;
   private static final int MAX_FETCH_ROWS = 256;
   private static final int FETCH_BYTES = 1 << 20;
 
@@ -68,7 +68,7 @@ final class RowScanner implements RowSource {
   }
 
   /** Opens a key range. */
-  static RowSource open(
+  static RowScanner open(
       Database database, Space space, KeyRange range, boolean consistent, Deadline deadline) {
     return new RowScanner(database, space, RowRange.of(space, range), 1, consistent, deadline);
   }
@@ -89,6 +89,15 @@ final class RowScanner implements RowSource {
                         database, space, List.of(slice), slices.size(), consistent, deadline))
             .toList();
     return new MergedRows(all, backwards);
+  }
+
+  /** Returns the most rows that the next request asks for. */
+  int fetchRows() {
+    return fetchRows;
+  }
+
+  void fetchRows(int rows) {
+    fetchRows = rows;
   }
 
   @Override
