@@ -155,6 +155,17 @@ class StartupBundlesTest {
     assertEquals(2, select().notes().size());
   }
 
+  /** Without its manifest, the declared jar might be the newer one. */
+  @Test
+  void needsAPinIfTheCopyOfASupersededJarIsLost() throws Exception {
+    jar("bundles/acme.jar", "acme", 3);
+    Files.delete(store.fileOf((Source.Stored) declared.declared()));
+    assertLeftOut("cannot be read");
+
+    startup().pin(distribution.get(1).jar());
+    assertLoads("acme 3.0.0");
+  }
+
   @Test
   void keepsAndReportsAnOlderPin() throws Exception {
     startup().pin(data.resolve("2.jar"));
