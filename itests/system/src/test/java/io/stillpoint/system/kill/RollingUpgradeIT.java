@@ -43,7 +43,17 @@ class RollingUpgradeIT {
   }
 
   @Test
-  void keepsServingDuringAnUpgradeAndTheWayBack() throws Exception {
+  void keepsServingWhileOneServerIsUpgradedAndTakenBack() throws Exception {
+    upgradeAndGoBack(1);
+  }
+
+  @Test
+  @Tag("slow")
+  void keepsServingWhileAllServersAreUpgradedAndTakenBack() throws Exception {
+    upgradeAndGoBack(2);
+  }
+
+  private void upgradeAndGoBack(int upgraded) throws Exception {
     String archive = System.getProperty("stillpoint.previous", "");
     Path other = folder.resolve("build");
     Build older = archive.isEmpty() ? Build.current() : Build.unpack(Path.of(archive), other);
@@ -65,9 +75,12 @@ class RollingUpgradeIT {
       replace(0, newer, load);
       String listed = servers.get(1).command("server:list");
       assertTrue(listed.contains(older.version()) && listed.contains(newer.version()), listed);
-      replace(1, newer, load);
-      replace(0, older, load);
-      replace(1, older, load);
+      for (int index = 1; index < upgraded; index++) {
+        replace(index, newer, load);
+      }
+      for (int index = 0; index < upgraded; index++) {
+        replace(index, older, load);
+      }
       load.stop();
       load.resume();
       load.await(Workloads.TIMEOUT);
