@@ -10,6 +10,7 @@ import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.changelog.Bookmark;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.changelog.Chunk;
@@ -63,6 +64,9 @@ final class ArchivePass {
   private TableDefinition table;
   private @Nullable EntryKey cursor;
 
+  /** Where the cursor stood before this pass copied its first item. */
+  private @Nullable EntryKey firstKey;
+
   /** Whether the base copy has read the table's last item. */
   private boolean copied;
 
@@ -85,6 +89,9 @@ final class ArchivePass {
   /** The end of the log when the pass began to read it, and whether no record can ever follow. */
   private record LogEnd(LogHead head, boolean isFinal) {}
 
+  /** What a pass has archived, which is valid only while the log still reaches {@code seenEnd}. */
+  record Result(ArchiverState state, Bookmark seenEnd) {}
+
   ArchivePass(
       ChangeLogs logs,
       Uploader uploader,
@@ -101,13 +108,14 @@ final class ArchivePass {
     table = previous.archive().table();
     recoveryId = ChangeLogSettings.of(table).recoveryId();
     cursor = previous.cursor();
+    firstKey = cursor;
   }
 
   /**
    * Copies up to {@code maxItems} if a base is due, archives up to {@code maxLogFiles} of the log,
    * and returns the state to commit.
    */
-  ArchiverState run(String location, String server, int maxItems, int maxLogFiles, Instant now) {
+  Result run(String location, String server, int maxItems, int maxLogFiles, Instant now) {
     Archive archive = previous.archive();
     List<Cycle> cycles = archive.retained(now);
     Cycle current = archive.newest();
@@ -120,8 +128,11 @@ final class ArchivePass {
     long started = TimeUnit.MILLISECONDS.toMicros(current.started());
     Instant ready =
         current.isCopying() ? withLog(log -> copy(log, maxItems, started)) : current.ready();
+    // Before the store is called, so that a rollback of the copied items takes this end too.
+    LogEnd end = withLog(this::sequence);
     FileChain base = current.base().append(store::put, archive.dataFolder(), items);
-    cycles.add(new Cycle(current.started(), ready, base, appendLog(current.log(), maxLogFiles)));
+    cycles.add(
+        new Cycle(current.started(), ready, base, appendLog(current.log(), end, maxLogFiles)));
     // A final archive gets no more passes, so it must already be able to restore its latest time.
     boolean hasUsableBase = !cycles.get(0).ready().isAfter(toMillis(latest));
     boolean isFinal = ended && hasUsableBase;
@@ -135,7 +146,9 @@ final class ArchivePass {
             archive.position().withSequence(WriteTimes.of(toMillis(latest))),
             clockFaults(cycles.get(0)),
             archive.branchedAt());
-    return new ArchiverState(next, location, server, next.newest().isCopying() ? cursor : null);
+    return new Result(
+        new ArchiverState(next, location, server, next.newest().isCopying() ? cursor : null),
+        end.head().end());
   }
 
   private ClockFaults clockFaults(Cycle oldest) {
@@ -185,6 +198,7 @@ final class ArchivePass {
               != table.lineage().scanOrderSince()) {
             // A swap changed the scan order. Copying an item twice is harmless.
             cursor = null;
+            firstKey = null;
           }
           table = log.table().definition();
           return step.apply(log);
@@ -197,25 +211,19 @@ final class ArchivePass {
    */
   private Instant copy(ChangeLog log, int maxItems, long started) {
     Deadline until = Deadline.after(SLICE);
-    while (!copied && oldItems < maxItems && ItemVersion.hasRoom(items) && !until.hasPassed()) {
-      int limit = Math.min(pages.size(), Math.max(maxItems - oldItems, items.size() - oldItems));
-      KeyRange range = new KeyRange.OfSpace(cursor, null);
-      Page page;
-      try {
-        page = pages.call(limit, () -> log.range(Spaces.ITEMS, range, limit, Fetch.VALUES));
-      } catch (TransientException e) {
-        if (items.isEmpty()) {
-          throw e;
-        }
-        // Archive what has been read. The next pass continues with smaller pages.
-        break;
+    try {
+      while (!copied && oldItems < maxItems && ItemVersion.hasRoom(items) && !until.hasPassed()) {
+        copyPage(log, maxItems, started);
       }
-      for (Entry entry : page.entries()) {
-        items.add(ItemVersion.of(entry));
-        oldItems += WriteTimes.timeOf(entry.writeId()) < started ? 1 : 0;
-        cursor = entry.key().next();
+    } catch (TransientException e) {
+      if (items.isEmpty()) {
+        throw e;
       }
-      copied = !page.more();
+      // A failover may have lost some of the items. One smaller page still advances the copy.
+      items.clear();
+      oldItems = 0;
+      cursor = firstKey;
+      copyPage(log, maxItems, started);
     }
     // The copy can serve only times after every write that it has seen. Once those writes are
     // sequenced, none is later than the log's time.
@@ -226,12 +234,22 @@ final class ArchivePass {
         .plusMillis(1);
   }
 
+  private void copyPage(ChangeLog log, int maxItems, long started) {
+    int limit = Math.min(pages.size(), Math.max(maxItems - oldItems, items.size() - oldItems));
+    KeyRange range = new KeyRange.OfSpace(cursor, null);
+    Page page = pages.call(limit, () -> log.range(Spaces.ITEMS, range, limit, Fetch.VALUES));
+    for (Entry entry : page.entries()) {
+      items.add(ItemVersion.of(entry));
+      oldItems += WriteTimes.timeOf(entry.writeId()) < started ? 1 : 0;
+      cursor = entry.key().next();
+    }
+    copied = !page.more();
+  }
+
   /** Returns the extended chain once the store has all of its files. */
-  private FileChain appendLog(FileChain chain, int maxFiles) {
+  private FileChain appendLog(FileChain chain, LogEnd end, int maxFiles) {
     String folder = previous.archive().dataFolder();
-    LogEnd end = withLog(this::sequence);
     Deadline until = Deadline.after(LOG_SLICE);
-    long firstChunk = nextChunk;
     FileChain extended = chain;
     while (true) {
       caughtUp = withLog(log -> readChanges(log, end));
@@ -246,10 +264,6 @@ final class ArchivePass {
     }
     extended = extended.append(store::put, folder, changes);
     uploads.forEach(Stages::await);
-    // A rollback can spare the checkpoint. The log then reuses the numbers of chunks just read.
-    if (nextChunk > firstChunk && !withLog(log -> log.reaches(end.head().end()))) {
-      throw new TransientException("The table's database was rolled back during the pass.");
-    }
     return extended;
   }
 

@@ -404,9 +404,16 @@ final class Archiver implements TablePoller.Task {
     int maxFiles = maxLogFiles;
     // After a failure, a small pass is the most likely to succeed.
     maxLogFiles = 1;
-    ArchiverState next =
+    ArchivePass.Result result =
         pass.run(location, context.server(), maxItems, maxFiles, context.clock().instant());
-    if (!commit(checkpoint, pass.nextChunk(), next)) {
+    ArchiverState next = result.state();
+    boolean committed =
+        context
+            .logs()
+            .withLog(
+                table,
+                log -> checkpoint.advance(log, result.seenEnd(), pass.nextChunk(), next.encode()));
+    if (!committed) {
       return INTERVAL;
     }
     continued = new Continuation(next.archive(), seen.copy());

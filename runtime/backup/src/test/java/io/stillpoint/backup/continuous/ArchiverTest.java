@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.NewTable;
@@ -18,6 +21,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.files.Fork;
 import io.stillpoint.backup.files.ItemSource;
@@ -76,6 +80,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -128,6 +133,8 @@ class ArchiverTest {
   private BackupStores stores;
   private Archiver archiver;
   private Runnable afterNextChunkRead = () -> {};
+  private Runnable beforeNextCheckpoint = () -> {};
+  private Consumer<RangeRequest> beforeRange = request -> {};
 
   /** The items that the table had at a restorable time. */
   private record Point(Archive archive, Set<Map<String, AttributeValue>> items) {}
@@ -138,7 +145,7 @@ class ArchiverTest {
     backends
         .services()
         .addStorage(
-            backend.around("range", this::readRange).storage(),
+            backend.around("range", this::readRange).around("commit", this::commit).storage(),
             Map.of(
                 BackendProperties.INSTANCE,
                 "local",
@@ -434,20 +441,108 @@ class ArchiverTest {
   @Tag("BKP-12")
   void archivesWritesThatFollowRollbackDuringPass() {
     archive();
-    TableRevision table = logs.withLog(TABLE, log -> log.table().at());
-    KeyRange all = new KeyRange.OfSpace(null, null);
-    List<Entry> earlierLog =
-        logs.withLog(TABLE, log -> log.range(Spaces.STREAM, all, 10, Fetch.VALUES).entries());
+    Runnable rollBack = dump();
     writeToLog(1, "lost");
     afterNextChunkRead =
         () -> {
-          backend.storage().load(table, Spaces.STREAM, earlierLog, TableData.defaultDeadline());
+          rollBack.run();
           writeToLog(1, "after the rollback");
+        };
+
+    assertRestores(archive());
+  }
+
+  @Test
+  @Tag("BKP-12")
+  void archivesWritesThatFollowRollbackJustBeforeCommit() {
+    archive();
+    Runnable rollBack = dump();
+    writeToLog(1, "lost");
+    beforeNextCheckpoint =
+        () -> {
+          rollBack.run();
+          writeToLog(2, "after the rollback");
+        };
+
+    assertRestores(archive());
+  }
+
+  @Test
+  @Tag("BKP-12")
+  void omitsWriteThatIsLostWhileBaseFileIsStored() {
+    IntStream.range(1, 20).forEach(key -> write(key, "x".repeat(200_000)));
+    archiver.runPass();
+    Runnable rollBack = dump();
+    write(0, "lost");
+    beforeRange =
+        request -> {
+          if (stores.store().list(Archive.ROOT).stream()
+              .anyMatch(file -> file.key().contains("/base/"))) {
+            beforeRange = later -> {};
+            rollBack.run();
+          }
         };
 
     assertThrows(TransientException.class, archiver::runPass);
 
     assertRestores(archive());
+  }
+
+  @Test
+  @Tag("BKP-12")
+  void omitsWriteThatIsLostInFailoverBetweenPagesOfBase() {
+    IntStream.range(1, 6).forEach(key -> write(key, "x".repeat(200_000)));
+    archiver.runPass();
+    Runnable rollBack = dump();
+    write(0, "lost");
+    AtomicInteger pages = new AtomicInteger();
+    beforeRange =
+        request -> {
+          if (request.space() == Spaces.ITEMS && pages.incrementAndGet() == 2) {
+            rollBack.run();
+            throw new TransientException("The primary has failed");
+          }
+        };
+
+    assertRestores(archive());
+  }
+
+  /** Returns an action that takes the table back to its present state. */
+  private Runnable dump() {
+    TableRevision table = logs.withLog(TABLE, log -> log.table().at());
+    Map<Integer, Map<String, AttributeValue>> earlierItems = Map.copyOf(items);
+    Map<Integer, List<Entry>> spaces =
+        Stream.of(Spaces.ITEMS, Spaces.PENDING, Spaces.STREAM)
+            .collect(Collectors.toMap(space -> space, space -> readAll(table, space)));
+    return () -> {
+      spaces.forEach((space, entries) -> replaceAll(table, space, entries));
+      items.clear();
+      items.putAll(earlierItems);
+    };
+  }
+
+  private List<Entry> readAll(TableRevision table, int space) {
+    KeyRange all = new KeyRange.OfSpace(null, null);
+    var request = new RangeRequest(table, space, all, 100, 8 << 20, Fetch.VALUES, true);
+    return Stages.await(backend.storage().range(request, TableData.defaultDeadline())).entries();
+  }
+
+  private void replaceAll(TableRevision table, int space, List<Entry> entries) {
+    for (Entry entry : readAll(table, space)) {
+      Change delete = Change.delete(TABLE.id(), space, entry.key(), Expectation.any());
+      Batch batch = new Batch(WriteId.fresh(), List.of(table), List.of(delete));
+      Stages.await(backend.storage().commit(batch, TableData.defaultDeadline()));
+    }
+    backend.storage().load(table, space, entries, TableData.defaultDeadline());
+  }
+
+  private Object commit(Object[] arguments, Supplier<Object> real) {
+    if (((Batch) arguments[0]).changes().get(0).key().partition().equals(Bytes.utf8("archive"))) {
+      Runnable hook = beforeNextCheckpoint;
+      beforeNextCheckpoint = () -> {};
+      hook.run();
+    }
+    return real.get();
   }
 
   private void writeToLog(int key, String value) {
@@ -456,6 +551,7 @@ class ArchiverTest {
   }
 
   private Object readRange(Object[] arguments, Supplier<Object> real) {
+    beforeRange.accept((RangeRequest) arguments[0]);
     CompletionStage<?> page = (CompletionStage<?>) real.get();
     if (((RangeRequest) arguments[0]).space() == Spaces.STREAM) {
       Stages.await(page);

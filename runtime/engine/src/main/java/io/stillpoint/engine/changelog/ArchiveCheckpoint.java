@@ -1,6 +1,7 @@
 package io.stillpoint.engine.changelog;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
@@ -31,8 +32,30 @@ public record ArchiveCheckpoint(long nextChunk, Bytes state, Expectation expecta
 
   /** Stores a successor. Returns false if another server has replaced this checkpoint. */
   public boolean replace(ChangeLog log, long newNextChunk, Bytes newState) {
+    return log.commit(List.of(successor(log, newNextChunk, newState))).isEmpty();
+  }
+
+  /**
+   * Like {@link #replace}, but also returns false if the log has lost records that the caller has
+   * seen. A rollback can spare the checkpoint, and the log then reuses the numbers of later chunks.
+   *
+   * @param seenEnd where the log ended before the caller read its chunks
+   */
+  public boolean advance(ChangeLog log, Bookmark seenEnd, long newNextChunk, Bytes newState) {
+    long last = Chunk.numberAt(seenEnd.position()) - 1;
+    if (last < nextChunk) {
+      return replace(log, newNextChunk, newState);
+    }
+    Entry chunk = log.read(Chunk.key(last));
+    return chunk != null
+        && Chunk.decode(last, chunk.value()).end().equals(seenEnd)
+        && log.commit(List.of(successor(log, newNextChunk, newState), log.checkUnchanged(chunk)))
+            .isEmpty();
+  }
+
+  private Change successor(ChangeLog log, long newNextChunk, Bytes newState) {
     Bytes value =
         Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(newNextChunk).array()).concat(newState);
-    return log.commit(List.of(log.put(KEY, expectation, value))).isEmpty();
+    return log.put(KEY, expectation, value);
   }
 }

@@ -281,6 +281,10 @@ public record ChangeLog(
     return Change.put(table.id(), Spaces.STREAM, key, expectation, value);
   }
 
+  Change checkUnchanged(Entry entry) {
+    return Change.check(table.id(), Spaces.STREAM, entry.key(), Expectation.unchanged(entry));
+  }
+
   Change delete(EntryKey key, Expectation expectation) {
     return Change.delete(table.id(), Spaces.STREAM, key, expectation);
   }
