@@ -3,6 +3,7 @@ package io.stillpoint.backup;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.BackupReader;
 import io.stillpoint.backup.files.Digests;
@@ -165,7 +166,7 @@ public final class BackupCatalog {
         // A deletion may have overtaken this addition.
         toCheck.add(folder);
       } catch (BackupException e) {
-        if (e.isRetryable()) {
+        if (!StoredRecords.affectsOneFile(e)) {
           throw e;
         }
         problems.add(e.getMessage());

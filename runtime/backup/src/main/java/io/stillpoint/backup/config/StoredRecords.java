@@ -11,9 +11,10 @@ import java.util.function.Function;
 /**
  * Reads the records of a backup store, and tells another format from damage.
  *
- * <p>Callers skip or replace a damaged file, but must do neither to one that another build can
- * read. Another format therefore fails like a missing encryption key: retryably, which stops the
- * caller until the operator has acted. Methods block.
+ * <p>Callers may replace a damaged file, but never one that another build can read. Another format
+ * therefore fails like a missing encryption key: retryably, which stops the caller until the
+ * operator has acted. A listing {@linkplain #affectsOneFile goes on} without the files of a later
+ * version. Methods block.
  */
 public final class StoredRecords {
   private StoredRecords() {}
@@ -37,6 +38,17 @@ public final class StoredRecords {
           true,
           e);
     }
+  }
+
+  /** Returns whether the rest of the store is readable despite a failure. */
+  public static boolean affectsOneFile(BackupException failure) {
+    return !failure.isRetryable() || isLaterFormat(failure);
+  }
+
+  /** Returns whether a read has failed because a later version has written the file. */
+  public static boolean isLaterFormat(BackupException failure) {
+    return failure.getCause() instanceof UnreadableRecordException record
+        && record.unsupportedFormat().filter(format -> !format.isEarlier()).isPresent();
   }
 
   /** Like {@link #read}, but treats a damaged file as absent. */

@@ -1,5 +1,6 @@
 package io.stillpoint.backup.continuous;
 
+import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupException;
@@ -73,7 +74,7 @@ public record Listing<S extends RestoreSource>(List<S> sources, List<Damaged> da
       try {
         reader.apply(folder).ifPresent(sources::add);
       } catch (BackupException e) {
-        if (e.isRetryable()) {
+        if (!StoredRecords.affectsOneFile(e)) {
           throw e;
         }
         damaged.add(new Damaged(folder, e));

@@ -1,5 +1,6 @@
 package io.stillpoint.backup.continuous;
 
+import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.files.Position;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
@@ -23,7 +24,7 @@ public final class Predecessors {
   /**
    * Reads the manifests. Blocks.
    *
-   * @throws BackupException if the store fails
+   * @throws BackupException if the store fails, or a later version has written one of them
    */
   public Predecessors(BackupStore store, TableDefinition table) {
     this(store, table, Heartbeat.extender(store));
@@ -32,7 +33,14 @@ public final class Predecessors {
   /** Reads the manifests, and extends the archives by a heartbeat that is at hand. */
   Predecessors(BackupStore store, TableDefinition table, UnaryOperator<Archive> extender) {
     this.store = store;
-    ofName = Listing.all(store, table.account(), table.name(), extender).sources();
+    Listing<RestoreSource> listing = Listing.all(store, table.account(), table.name(), extender);
+    for (Listing.Damaged unreadable : listing.damaged()) {
+      // Its position is unknown, so the later version could prefer it to newer data.
+      if (StoredRecords.isLaterFormat(unreadable.problem())) {
+        throw unreadable.problem();
+      }
+    }
+    ofName = listing.sources();
     ofTable = Resolver.ofTable(ofName, table.id());
   }
 

@@ -20,6 +20,7 @@ import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.format.table.TableDefinition;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -106,9 +107,19 @@ public record SavedState(
     return deployments(store).stream().flatMap(id -> load(store, id).stream()).toList();
   }
 
-  /** Like {@link #loadAll}, but leaves out the damaged states. */
+  /** Like {@link #loadAll}, but leaves out the damaged states and those of later versions. */
   public static List<SavedState> loadAllIntact(BackupStore store) {
-    return deployments(store).stream().flatMap(id -> loadIntact(store, id).stream()).toList();
+    List<SavedState> states = new ArrayList<>();
+    for (String deployment : deployments(store)) {
+      try {
+        load(store, deployment).ifPresent(states::add);
+      } catch (BackupException e) {
+        if (!StoredRecords.affectsOneFile(e)) {
+          throw e;
+        }
+      }
+    }
+    return states;
   }
 
   /**
@@ -143,14 +154,14 @@ public record SavedState(
 
   /**
    * Checks that this server can read the store's states. Call this before starting a backup, an
-   * archive or a state, which would otherwise be written under a wrong key or none, or into another
-   * build's store.
+   * archive or a state, which would otherwise be written under a wrong key or none, or into an
+   * earlier build's store.
    *
-   * @throws BackupException retryable, if a key is missing, a state has another format, or the
+   * @throws BackupException retryable, if a key is missing, a state has an earlier format, or the
    *     store fails
    */
   public static void requireReadable(BackupStore store) {
-    deployments(store).forEach(deployment -> loadIntact(store, deployment));
+    loadAllIntact(store);
   }
 
   /** Replaces the deployment's state in a store. */
