@@ -240,6 +240,16 @@ class IdleTableTest extends DeploymentsFixture {
                 }));
   }
 
+  /** A server has archived its lone write and died, and a rollback has taken write and notice. */
+  @Test
+  @Tag("BKP-12")
+  void branchesFromPassThatOnlyStoreHas() {
+    TestArchives.addPass(server.context.stores().store());
+
+    server.engine.clock.advanceUntil(
+        "the archive has a branch", () -> server.service.continuous().archiveFolders().size() == 2);
+  }
+
   @Test
   void restoresTimesBeforeAndAfterNextWrite() {
     Instant idle = latest();

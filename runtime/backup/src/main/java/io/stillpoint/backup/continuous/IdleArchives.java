@@ -1,6 +1,7 @@
 package io.stillpoint.backup.continuous;
 
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.job.TablePoller;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Advances the latest restorable time of the tables whose archivers sleep, with one write to the
  * store for all of them. Each beat also checks one archive in turn, which soon reveals a store that
- * has been emptied, replaced or unmounted.
+ * has been emptied, replaced or unmounted, and in time a pass that the database has lost.
  */
 final class IdleArchives {
   private final ArchiverContext context;
@@ -66,9 +67,15 @@ final class IdleArchives {
   private void publish(List<Idle> idle) {
     BackupStore store = context.stores().store();
     context.ownerCheck().accept(store);
-    if (!isStored(idle.get(Math.floorMod(beats++, idle.size())).archive(), store)) {
+    Archive sample = idle.get(Math.floorMod(beats++, idle.size())).archive();
+    Optional<Archive> stored = findStored(sample, store);
+    if (stored.isEmpty()) {
       poller.wakeAll();
       return;
+    }
+    if (stored.get().version() > sample.version()) {
+      // Another server has run a pass, which a rollback may have taken along with its notice.
+      poller.wake(sample.table().id());
     }
     idle.stream()
         .collect(
@@ -83,19 +90,18 @@ final class IdleArchives {
         .forEach(archive -> poller.wake(archive.table().id()));
   }
 
-  /** Returns whether the store still has an archive, with a plausible time. */
-  private boolean isStored(Archive archive, BackupStore store) {
+  /** Reads the manifest of an archive, unless it is outdated or has an implausible time. */
+  private Optional<Archive> findStored(Archive archive, BackupStore store) {
     try {
       return Archive.load(store, archive.folder())
           .filter(
               stored ->
-                  stored.version() >= archive.version() && !context.heartbeats().isAhead(stored))
-          .isPresent();
+                  stored.version() >= archive.version() && !context.heartbeats().isAhead(stored));
     } catch (BackupException e) {
-      if (e.isRetryable()) {
+      if (!StoredRecords.affectsOneFile(e)) {
         throw e;
       }
-      return false;
+      return Optional.empty();
     }
   }
 }

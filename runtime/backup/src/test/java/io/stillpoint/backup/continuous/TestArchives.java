@@ -11,4 +11,20 @@ public final class TestArchives {
     return store.list(Archive.ROOT).size()
         + Listing.archives(store).sources().stream().mapToLong(Archive::version).sum();
   }
+
+  /** Publishes a next version of each manifest, which no table's checkpoint has. */
+  public static void addPass(BackupStore store) {
+    for (Archive last : Listing.archives(store).sources()) {
+      new Archive(
+              last.id(),
+              last.version() + 1,
+              last.table(),
+              last.latest(),
+              last.cycles(),
+              last.position(),
+              last.clockFaults(),
+              last.branchedAt())
+          .publish(store);
+    }
+  }
 }

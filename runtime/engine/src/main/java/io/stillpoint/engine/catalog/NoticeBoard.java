@@ -42,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,6 +89,9 @@ final class NoticeBoard {
 
   /** The closed notices of other servers that the last read has found. */
   private volatile Set<Closure> knownClosures = Set.of();
+
+  /** Those that the last read was the first to find. */
+  private volatile List<Closure> newClosures = List.of();
 
   NoticeBoard(String instance, EngineClock clock) {
     this.instance = instance;
@@ -242,13 +246,21 @@ final class NoticeBoard {
       want(lost);
     }
     maintain(own, expired, stamps, storage, deadline);
-    Set<TableId> newlyClosed =
-        closures.stream()
-            .filter(closure -> !knownClosures.contains(closure))
-            .map(Closure::table)
-            .collect(Collectors.toSet());
+    return new WriteNotices.Activity(open, compareWithLastRead(closures));
+  }
+
+  /**
+   * Returns the tables whose closed notices are new, or have gone right after their first read. A
+   * rollback may have taken those. Any later rollback also loses a stamp, which wakes all tasks.
+   */
+  private Set<TableId> compareWithLastRead(Set<Closure> closures) {
+    List<Closure> gone = newClosures.stream().filter(each -> !closures.contains(each)).toList();
+    List<Closure> added = closures.stream().filter(each -> !knownClosures.contains(each)).toList();
+    newClosures = added;
     knownClosures = closures;
-    return new WriteNotices.Activity(open, newlyClosed);
+    return Stream.concat(added.stream(), gone.stream())
+        .map(Closure::table)
+        .collect(Collectors.toSet());
   }
 
   /** Starts to time the pauses of new tables, and forgets the tables that need no more notices. */

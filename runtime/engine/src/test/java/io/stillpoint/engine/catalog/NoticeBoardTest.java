@@ -123,6 +123,17 @@ class NoticeBoardTest {
     }
   }
 
+  @Test
+  @Tag("BKP-12")
+  void reportsWriteAgainIfRollbackTakesNoticeOfDeadServer() {
+    end(begin());
+    survey(peer);
+    try (TestBackend restored = TestBackend.inMemory()) {
+      TableRevision empty = createStamps(restored.storage());
+      assertEquals(CLOSED, peer.exchange(Set.of(TABLE), empty, restored.storage(), deadline()));
+    }
+  }
+
   private Notice begin() {
     Notice notice = writer.beginWrite(TABLE);
     writer.cover(List.of(notice), WriteNotices.NEEDED_TO_START, storage, deadline());
