@@ -10,9 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.admin.BackupSummary;
 import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.recovery.SavedEvidence;
 import io.stillpoint.backup.recovery.StoreTakeover;
 import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.access.KeyRecovery;
 import io.stillpoint.engine.access.TestKeys;
 import io.stillpoint.engine.admin.AdminException;
@@ -245,6 +247,23 @@ class StoreRollbackTest extends DeploymentsFixture {
   }
 
   @Test
+  void formerOwnerStopsArchivingWhileItsMetadataStoreIsDown() throws IOException {
+    StoreOwner owner = first.context.owner();
+    BackupStore store = first.service.stores().store();
+    BackupServer copy = startOn("copy", dump());
+    compete(copy, first);
+    owner.require(store);
+    home.close();
+    first.engine.clock.advance(Duration.ofSeconds(6));
+    owner.require(store);
+
+    Remedies.apply(copy.findings, SUBJECT, "take-over");
+
+    first.engine.clock.advance(Duration.ofSeconds(6));
+    assertThrows(BackupException.class, () -> owner.require(store));
+  }
+
+  @Test
   void restartedCopyStaysOutWhileOriginalIsStopped() throws IOException {
     Path dump = dump();
     BackupServer copy = startOn("copy", dump);
@@ -296,7 +315,6 @@ class StoreRollbackTest extends DeploymentsFixture {
     BackupServer copy = startOn("copy", dump());
     first.saver.close();
     copy.engine.deployment.id.renew(TestEngine.deadline());
-    copy.engine.host.metadata().delete(MetadataCollection.STORE_OWNER, "token");
     first.service.stores().store().delete("deployments/" + first.service.deployment() + ".owner");
 
     copy.saver.run();

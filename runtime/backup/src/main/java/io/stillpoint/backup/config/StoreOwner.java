@@ -31,6 +31,10 @@ public final class StoreOwner {
   private static final MetadataCollection COLLECTION = MetadataCollection.STORE_OWNER;
   private static final String TOKEN = "token";
   private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(5);
+  private static final String FORKED =
+      "Backups and archives are waiting: the home instance was rolled back, or another copy"
+          + " of this deployment uses the backup store. After a rollback they resume within a"
+          + " minute. Run recover.";
 
   private final FeatureHost host;
   private final BackupStores stores;
@@ -38,7 +42,10 @@ public final class StoreOwner {
   private final KnownTimelines timelines;
 
   /** Null unless the last check has passed. */
-  private volatile @Nullable Countdown recheck;
+  private volatile @Nullable Permit permit;
+
+  /** A check that has passed in a term of a deployment. */
+  private record Permit(String deployment, long term, Countdown recheck) {}
 
   /**
    * What the two stores held.
@@ -67,24 +74,33 @@ public final class StoreOwner {
   }
 
   /**
-   * Checks that this deployment owns a store. A success counts for five seconds, and for as long as
-   * the metadata store is unavailable.
+   * Checks that this deployment owns a store. A success counts for five seconds. While the metadata
+   * store is unavailable, it counts until another history takes the store over.
    *
    * @throws BackupException retryable, if it does not or the store fails
    */
   public void require(BackupStore store) {
-    Countdown due = recheck;
-    if (due != null && !due.hasPassed()) {
+    Permit last = permit;
+    if (last != null && !last.recheck().hasPassed()) {
       return;
     }
     try {
-      requireOwned(examine(store));
+      Reading reading = read(store);
+      requireOwned(judge(store, reading));
+      grantPermit(reading.deployment(), reading.own().term());
     } catch (StorageException | ServiceException e) {
-      if (due == null) {
+      if (last == null) {
         throw e;
       }
+      if (storedToken(store, last.deployment()).orElse(OwnerToken.NONE).term() > last.term()) {
+        throw new BackupException(FORKED, true, e);
+      }
+      grantPermit(last.deployment(), last.term());
     }
-    recheck = host.clock().after(RECHECK_INTERVAL);
+  }
+
+  private void grantPermit(String deployment, long term) {
+    permit = new Permit(deployment, term, host.clock().after(RECHECK_INTERVAL));
   }
 
   /** Replaces the token, which excludes all copies made so far. Fails as {@link #require} does. */
@@ -152,9 +168,11 @@ public final class StoreOwner {
         return Optional.of(StoreAccess.Detached.sharingWith(original));
       }
     }
-    // An original that has never used its store has left no token by which to recognize it. The
-    // detachment has removed a declared store, but it could not change a copied file.
-    boolean unused = reading.row().isEmpty() && reading.stored().equals(OwnerToken.NONE);
+    // An original that has not used its present store has left no token by which to recognize it.
+    // The detachment has removed a declared store, but it could not change a copied file.
+    boolean unused =
+        !reading.own().deployments().contains(reading.deployment())
+            && reading.stored().equals(OwnerToken.NONE);
     return !originals.isEmpty() && unused && !stores.isStoreDeclared()
         ? Optional.of(StoreAccess.Detached.withUnconfirmedStore())
         : Optional.empty();
@@ -164,19 +182,13 @@ public final class StoreOwner {
     if (access instanceof StoreAccess.Owned) {
       return;
     }
-    recheck = null;
+    permit = null;
     if (access instanceof StoreAccess.Isolated isolated) {
       throw new BackupException(
           "Backups and archives are waiting. " + isolated.reason(), true, null);
     }
     throw new BackupException(
-        access instanceof StoreAccess.Detached detached
-            ? detached.problem()
-            : "Backups and archives are waiting: the home instance was rolled back, or another copy"
-                + " of this deployment uses the backup store. After a rollback they resume within a"
-                + " minute. Run recover.",
-        true,
-        null);
+        access instanceof StoreAccess.Detached detached ? detached.problem() : FORKED, true, null);
   }
 
   private void replace(BackupStore store, Reading reading, long term) {
