@@ -28,6 +28,7 @@ public record HomeMover(
     BackendDirectory backends,
     Metadata metadata,
     HomeLocator homeLocator,
+    ServerRegistry servers,
     StepListener<Step> onStep) {
   private static final MetadataCollection STORE = StoreIdentity.COLLECTION;
 
@@ -41,6 +42,9 @@ public record HomeMover(
       "Other servers use '%s'. Stop them for the move; server:list shows them. One that has"
           + " crashed can count for 20 seconds more.";
 
+  private static final String SILENT_SERVER =
+      "Server %s has not shut down. If it is only paused, its changes to the former home would be"
+          + " lost. Stop it or, if its process has ended, run server:dismiss %s.";
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final Duration COPY_TIMEOUT = Duration.ofMinutes(5);
 
@@ -87,6 +91,7 @@ public record HomeMover(
     onStep.accept(Step.MARKED);
     // After marking: a server that opens the store later sees the marker, and aborts the move.
     require(!from.hasOtherServers(deadline), OTHER_SERVERS, metadata.home());
+    requireNoSilentServer(from, deadline);
     Contents contents = facet(from, metadata.home()).export(deadline);
     facet(to, target).replace(asIncoming(contents, source, copy), deadline);
     onStep.accept(Step.COPIED);
@@ -97,6 +102,14 @@ public record HomeMover(
       throw ServiceException.validation("Another server has started. Stop it for the move.");
     }
     onStep.accept(Step.COMMITTED);
+  }
+
+  /** A database stops counting a paused server, which can still complete a call when it resumes. */
+  private void requireNoSilentServer(CoordinationStore store, Deadline deadline) {
+    // At most one of two reports is this server's.
+    for (VersionedRow report : Rows.of(store).list(ServerRegistry.COLLECTION, "", 2, deadline)) {
+      require(report.key().equals(servers.id()), SILENT_SERVER, report.key());
+    }
   }
 
   /** Records the move in the copy, so that a restored source cannot pass for it. */
@@ -134,9 +147,9 @@ public record HomeMover(
     return store.transfer().orElseThrow();
   }
 
-  private static void require(boolean condition, String refusal, String instance) {
+  private static void require(boolean condition, String refusal, String name) {
     if (!condition) {
-      throw ServiceException.validation(refusal.replace("%s", instance));
+      throw ServiceException.validation(refusal.replace("%s", name));
     }
   }
 }

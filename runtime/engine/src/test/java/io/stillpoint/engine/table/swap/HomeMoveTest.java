@@ -12,8 +12,11 @@ import io.stillpoint.api.coordination.StoreTransfer;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.codec.Golden;
 import io.stillpoint.engine.deployment.HomeMover;
 import io.stillpoint.engine.deployment.HomeMover.Step;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.table.lifecycle.StepListeners;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.protocol.error.ServiceException;
@@ -86,6 +89,7 @@ class HomeMoveTest {
             server.backends,
             server.deployment.metadata,
             server.deployment.homeLocator,
+            server.deployment.servers,
             StepListeners.of(onStep))
         .moveTo(target);
   }
@@ -194,6 +198,21 @@ class HomeMoveTest {
       // Another of its threads is following the move.
       assertEquals(503, e.type().status());
     }
+  }
+
+  /** The database no longer counts the server, which may be paused in the middle of a call. */
+  @Test
+  @Tag("HA-1")
+  void refusesMoveUntilSilentServerIsDismissed() {
+    SwapServer server = startWithTable();
+    Metadata metadata = server.deployment.metadata;
+    metadata.add(MetadataCollection.SERVERS, "b05e81d4", Golden.read("server-report.json"));
+
+    assertRefused("server:dismiss b05e81d4", server, "right", step -> {});
+
+    metadata.delete(MetadataCollection.SERVERS, "b05e81d4");
+    move(server, "right", step -> {});
+    assertHome("right", server);
   }
 
   @Test
