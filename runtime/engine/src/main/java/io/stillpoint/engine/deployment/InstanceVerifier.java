@@ -38,6 +38,11 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(service = InstanceVerifier.class)
 public final class InstanceVerifier {
+  private static final String FOLDER_OF_CLONE =
+      "This data folder belongs to a detached copy of the deployment on the instance '%s', and would"
+          + " bring the copy's access keys and revocations there. Correct the settings, or start the"
+          + " server with a new data folder.";
+
   private final BackendDirectory backends;
   private final Metadata metadata;
   private final KnownDatabases databases;
@@ -115,6 +120,9 @@ public final class InstanceVerifier {
       if (!metadata.isHome(name)) {
         // The store was located elsewhere meanwhile, which causes another attempt.
         return;
+      } else if (isOriginal(store.service(), deadline)) {
+        backends.admission().reject(lease, FOLDER_OF_CLONE.formatted(name));
+        return;
       } else if (problem.isPresent()) {
         backends.admission().rejectUntilRecovered(lease, Obstacle.WRONG_HOME, problem.get());
         return;
@@ -171,6 +179,14 @@ public final class InstanceVerifier {
     if (!databases.isHomeVerified()) {
       throw HomeLocator.unverified(metadata.home());
     }
+  }
+
+  /** Returns whether this server's deployment began as a clone of a store. */
+  private boolean isOriginal(CoordinationStore store, Deadline deadline) {
+    return StoreIdentity.read(store, deadline)
+        .map(StoreIdentity::deployment)
+        .filter(databases::hasLeft)
+        .isPresent();
   }
 
   /** Returns why a store cannot be this server's metadata store, or empty if it can. */

@@ -161,9 +161,10 @@ public final class KnownDatabases {
     homeVerified = true;
   }
 
-  /** Returns whether this server has left a deployment by a detachment. */
+  /** Returns whether this server, or its deployment, has left another one by a detachment. */
   boolean hasLeft(String deployment) {
-    return formerIds.get().contains(deployment);
+    return formerIds.get().contains(deployment)
+        || lastStore().filter(store -> store.detached().containsValue(deployment)).isPresent();
   }
 
   /** The save of the new ID syncs this too. */

@@ -188,6 +188,21 @@ class ClonedHomeTest extends TimelineFixture {
     assertTrue(staging.deployment.cloneGuard.isolation().isPresent());
   }
 
+  /** The folder would revoke in production the keys that staging has revoked. */
+  @Test
+  void neverLetsFolderOfDetachedCloneJoinTheOriginal() throws IOException {
+    Server staging = startOn("staging", cloneHome());
+    Remedies.apply(findings(staging), SUBJECT, "detach");
+    staging.close();
+
+    Server returned = new Server("staging", home, extra, UpdateMode.OVERLAPPING);
+
+    await("a rejection", () -> returned.backends.admission().rejection(HOME).isPresent());
+    String reason = returned.backends.admission().rejection(HOME).orElseThrow();
+    assertEquals(List.of(), Remedies.offered(returned.deployment.identityFindings));
+    assertTrue(reason.contains("new data folder"), reason);
+  }
+
   @Test
   void keepsTwoLiveBranchesApart() throws IOException {
     Address clone = cloneHome();
@@ -228,7 +243,7 @@ class ClonedHomeTest extends TimelineFixture {
     await(
         "the server has judged the ID",
         () ->
-            first.backends.admission().awaitsRecovery(HOME)
+            first.backends.admission().rejection(HOME).isPresent()
                 || (first.deployment.id.get(deadline()).equals(id)
                     && first.backends.isServing(HOME)));
   }
