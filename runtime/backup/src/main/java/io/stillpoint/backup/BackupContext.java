@@ -61,8 +61,19 @@ public record BackupContext(
       owner().require(store);
     } else {
       requireNoClone();
+      // After that check, because a detachment changes the ID before it ends the isolation.
+      if (isOfOriginal(job)) {
+        throw new BackupException(
+            "This deployment is a detached copy, and leaves the export to its original.");
+      }
     }
     return store;
+  }
+
+  /** Returns whether this deployment is a detached clone that was copied during an export. */
+  boolean isOfOriginal(BackupJob job) {
+    String acceptedBy = job.get(BackupJob.Parameter.DEPLOYMENT);
+    return acceptedBy != null && !acceptedBy.equals(host.deploymentId());
   }
 
   /** Throws a retryable {@link BackupException} while the home may be a clone. */

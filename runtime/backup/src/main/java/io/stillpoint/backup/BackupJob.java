@@ -107,6 +107,8 @@ public record BackupJob(
     REPAIR,
     /** The home instance's timeline on which the job was accepted. */
     TIMELINE,
+    /** The deployment that has accepted an export. */
+    DEPLOYMENT,
     /** The client's idempotency token. */
     TOKEN,
     /** The digest of the request that carried the token. */

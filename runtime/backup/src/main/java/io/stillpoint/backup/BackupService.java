@@ -433,6 +433,7 @@ public final class BackupService implements AutoCloseable {
     if (request.kind() == Kind.EXPORT) {
       context.store(request);
       BackupStore.requireInside(request.requireFolder());
+      return withLocation(request).with(Parameter.DEPLOYMENT, deployment());
     } else if (request.kind() != Kind.IMPORT && request.kind() != Kind.VERIFY) {
       requireSharedStore();
     }

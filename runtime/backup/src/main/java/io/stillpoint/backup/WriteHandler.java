@@ -497,6 +497,9 @@ final class WriteHandler extends BackupJobHandler {
   @Override
   public Step stop(Problem reason) {
     close();
+    if (context.isOfOriginal(job())) {
+      return Step.Ended.stopped(reason);
+    }
     Optional<Manifest> complete = folder.findComplete();
     complete.ifPresentOrElse(folder::register, () -> folder.deleteExcept(key -> false));
     return complete.isPresent() ? COMPLETED : Step.Ended.stopped(reason);
