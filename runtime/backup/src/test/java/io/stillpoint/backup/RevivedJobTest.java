@@ -3,7 +3,11 @@ package io.stillpoint.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.backup.monitor.VerificationAdmin;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.deployment.InstanceFindings;
+import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.RestorableHome;
 import io.stillpoint.engine.testing.Waits;
@@ -11,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -38,18 +43,61 @@ class RevivedJobTest {
 
   @Test
   void doesNotResumeACanceledBackup() {
-    dumpAt(
-        BackupStep.SNAPSHOT_OPENED,
-        () ->
-            server
-                .service
-                .jobs()
-                .active(job -> true)
-                .forEach(job -> server.service.jobs().cancel(job.id())));
+    dumpAt(BackupStep.SNAPSHOT_OPENED, this::cancelAll);
     String id = server.expect(server.startBackup(), "CANCELED").id();
     restore();
     BackupServer.assertContains("rolled back", server.expect(id, "FAILED").toString());
     assertEquals(List.of(), server.context.catalog().list());
+  }
+
+  @Test
+  @Tag("OPS-23")
+  void detachedCloneLeavesExportOfItsOriginalAlone() {
+    BackupStore bucket = server.service.stores().bucket(TestEngine.ACCOUNT, "files");
+    List<BackupStore.StoredObject> ofOriginal = new CopyOnWriteArrayList<>();
+    server.onStep =
+        step -> {
+          if (step == BackupStep.DATA_WRITTEN) {
+            server.onStep = later -> {};
+            ofOriginal.addAll(bucket.list("AWSDynamoDB/"));
+            server.engine.deployment.id.renew(TestEngine.deadline());
+            throw new TransientException("The next attempt is the clone's");
+          }
+        };
+    BackupJob export =
+        server.service.newJob(
+            BackupJob.Kind.EXPORT, DeploymentsFixture.definition(server, BackupServer.TABLE));
+
+    server.service.start(export.with(BackupJob.Parameter.BUCKET, "files"));
+    awaitNoJobs();
+
+    assertEquals(ofOriginal, bucket.list("AWSDynamoDB/"));
+    BackupServer.assertContains("detached copy", server.expect(export.id(), "FAILED").toString());
+  }
+
+  @Test
+  void recoverNamesACanceledRestoreThatRunsAgain() {
+    String backup = server.backUp();
+    dumpAt(BackupStep.VERIFIED, this::cancelAll);
+    String id = server.expect(server.backups.restore(backup, "Copy", null), "CANCELED").id();
+    server.onStep =
+        step -> {
+          throw new TransientException("The job stays unfinished");
+        };
+    TestDeployment deployment = server.engine.deployment;
+    var recover =
+        new InstanceFindings(
+            server.engine.backends,
+            deployment.metadata,
+            deployment.servers,
+            deployment.timelines,
+            server.jobs);
+
+    restoreHome();
+    deployment.timelines.review("local", TestEngine.deadline());
+
+    server.engine.clock.advanceUntil("a finding", () -> !recover.findings().isEmpty());
+    BackupServer.assertContains(id, recover.findings().get(0).problem());
   }
 
   @Test
@@ -98,11 +146,23 @@ class RevivedJobTest {
         };
   }
 
+  private void cancelAll() {
+    server
+        .service
+        .jobs()
+        .active(job -> true)
+        .forEach(job -> server.service.jobs().cancel(job.id()));
+  }
+
   private void restore() {
+    restoreHome();
+    awaitNoJobs();
+  }
+
+  private void restoreHome() {
     Waits.await(
         "the queue is empty", () -> server.engine.jobs.unfinished(BackupQueue.NAME).isEmpty());
     home.restore();
-    awaitNoJobs();
   }
 
   private void awaitNoJobs() {

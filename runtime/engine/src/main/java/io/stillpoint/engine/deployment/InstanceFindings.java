@@ -5,6 +5,7 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
+import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.deployment.timeline.Timeline;
@@ -12,6 +13,7 @@ import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -26,17 +28,20 @@ public final class InstanceFindings implements FindingSource {
   private final Metadata metadata;
   private final ServerRegistry servers;
   private final Timelines timelines;
+  private final Jobs jobs;
 
   @Activate
   public InstanceFindings(
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
       @Reference ServerRegistry servers,
-      @Reference Timelines timelines) {
+      @Reference Timelines timelines,
+      @Reference Jobs jobs) {
     this.backends = backends;
     this.metadata = metadata;
     this.servers = servers;
     this.timelines = timelines;
+    this.jobs = jobs;
   }
 
   @Override
@@ -70,8 +75,28 @@ public final class InstanceFindings implements FindingSource {
                 .formatted(Timelines.format(timeline.started())),
             Remedy.Kind.ROUTINE,
             () -> timelines.acknowledge(instance, timeline, Deadline.after(TIMEOUT)));
-    return new Finding(
-        "instance/" + instance, RollbackCheck.describe(instance, timeline), List.of(acknowledge));
+    String problem =
+        RollbackCheck.describe(instance, timeline)
+            + (metadata.isHome(instance) ? describeResumedJobs(timeline) : "");
+    return new Finding("instance/" + instance, problem, List.of(acknowledge));
+  }
+
+  /** Only the operator knows whether the rollback has lost the cancellation of a job. */
+  private String describeResumedJobs(Timeline rollback) {
+    String resumed;
+    try {
+      resumed =
+          jobs.list().stream()
+              .filter(job -> !job.finished() && job.startedAt().isBefore(rollback.started()))
+              .filter(job -> job.hasTable() && !job.actions().isEmpty())
+              .map(job -> "%s of %s (%s)".formatted(job.kind(), job.table(), job.id()))
+              .collect(Collectors.joining(", "));
+    } catch (AdminException e) {
+      resumed = "see job:list";
+    }
+    return resumed.isEmpty()
+        ? ""
+        : " Earlier jobs continue, even if you had canceled them: " + resumed + ".";
   }
 
   private Finding refused(String instance, String reason) {

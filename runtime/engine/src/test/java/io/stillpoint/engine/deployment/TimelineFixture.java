@@ -14,6 +14,7 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.timeline.History;
+import io.stillpoint.engine.job.JobAdmin;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.testing.TestBackend;
@@ -101,7 +102,11 @@ abstract class TimelineFixture {
               jobs);
       recovery =
           new InstanceFindings(
-              backends, deployment.metadata, deployment.servers, deployment.timelines);
+              backends,
+              deployment.metadata,
+              deployment.servers,
+              deployment.timelines,
+              new JobAdmin(backends, deployment.metadata, jobs));
       TestBackend homeView = TestBackend.forwardingTo(() -> homeAt.database);
       Map<String, Object> homeProperties = properties(HOME, homeAt, UpdateMode.OVERLAPPING);
       backends.services().addCoordination(shared(homeView.coordination(), homeAt), homeProperties);
