@@ -29,6 +29,7 @@ import io.stillpoint.engine.deployment.RecordSigner;
 import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
+import io.stillpoint.engine.deployment.signed.JobSigner;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
@@ -158,26 +159,27 @@ final class BackupServer implements AutoCloseable {
   }
 
   private RecordSigner observedSigner() {
+    RecordSigner signer = new JobSigner(signatures, TestKeys.records(keys));
     return new RecordSigner() {
       @Override
       public void sign(List<SensitiveRecord> records) {
         beforeSigning.run();
-        signatures.sign(records);
+        signer.sign(records);
       }
 
       @Override
       public Optional<String> findProblem(SensitiveRecord record) {
-        return signatures.findProblem(record);
+        return signer.findProblem(record);
       }
 
       @Override
       public void revoke(String key) {
-        signatures.revoke(key);
+        signer.revoke(key);
       }
 
       @Override
       public void register(String kind, Supplier<List<SensitiveRecord>> records) {
-        signatures.register(kind, records);
+        signer.register(kind, records);
       }
     };
   }

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.airlift.compress.zstd.ZstdOutputStream;
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.backup.files.ImportReader;
@@ -20,6 +21,8 @@ import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ExportRequest;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.request.Caller;
@@ -44,6 +47,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -344,6 +348,24 @@ class ImportExportTest extends BackupFixture {
     assertContains("secret.json", waiting.get(0).content());
     server.signatures.confirm(waiting);
     assertEquals(List.of(), server.signatures.unconfirmed());
+  }
+
+  @Test
+  @Tag("OPS-5")
+  void refusesSignatureOfEndedImportThatWasPutBack() throws IOException {
+    Metadata metadata = server.engine.host.metadata();
+    Supplier<List<VersionedRow>> signatures =
+        () -> metadata.list(MetadataCollection.SIGNATURES, "", row -> row);
+    AtomicReference<VersionedRow> stolen = new AtomicReference<>();
+    server.onStep = step -> stolen.set(signatures.get().get(0));
+    String id = importInShell("Real", write("real.json", LINE), "{" + BackupServer.SCHEMA + "}");
+    await("the signature is deleted", () -> signatures.get().isEmpty());
+
+    metadata.add(MetadataCollection.SIGNATURES, stolen.get().key(), stolen.get().value());
+
+    SensitiveRecord replayed =
+        server.service.jobs().find(id).orElseThrow().job().sensitivePart().orElseThrow();
+    assertContains("is not signed", server.context.signer().findProblem(replayed).orElse(""));
   }
 
   /** The shell's import stops at the first error. */

@@ -24,6 +24,7 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
+import io.stillpoint.engine.deployment.signed.JobSigner;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
@@ -158,6 +159,7 @@ class MigrationTest {
 
     final KeyRing ring;
     final RecordSignatures signatures;
+    final JobSigner signer;
     final MigrationService migrations;
 
     final Set<DynamoDbTransport.Address> addresses = ConcurrentHashMap.newKeySet();
@@ -188,6 +190,7 @@ class MigrationTest {
 
       ring = TestKeys.ring(engine.deployment, keyFolder);
       signatures = TestKeys.signatures(engine.deployment, ring);
+      signer = new JobSigner(signatures, TestKeys.records(ring));
       DynamoDbTransport transport =
           (address, operation, body, maxBytes) -> {
             addresses.add(address);
@@ -198,7 +201,7 @@ class MigrationTest {
       migrations =
           new MigrationService(
               new MigrationJobs(
-                  engine.host, engine.operations, transport, signatures, engine.jobs, lease),
+                  engine.host, engine.operations, transport, signer, engine.jobs, lease),
               engine.jobs);
       requests.setFeatures(() -> List.of(new MigrationFeature(migrations)));
     }
@@ -1068,7 +1071,7 @@ class MigrationTest {
   void waitsForConfirmationWithoutASignatureAndSurvivesARotation() {
     start(0);
     awaitEqual();
-    target.signatures.revoke(SourceRecord.key(target.engine.open("Orders").id()));
+    target.signer.revoke(SourceRecord.key(target.engine.open("Orders").id()));
     restart(Duration.ZERO, () -> change(1));
     assertContains("recover", awaitState("UNSIGNED").problem().orElse(""));
     assertEquals(Set.of(), target.addresses);

@@ -20,8 +20,12 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
-/** Implements {@link RecordSigner}, and lets an operator confirm the records that it rejects. */
-@Component(service = {RecordSigner.class, RecordSignatures.class})
+/**
+ * Stores and checks signatures, and lets an operator confirm the records that it rejects. It only
+ * deletes a revoked signature; features get a {@link RecordSigner} that also remembers the
+ * revocation.
+ */
+@Component(service = RecordSignatures.class)
 public final class RecordSignatures implements RecordSigner {
   private static final String OTHER_KEY =
       "is not signed with this server's master key. Give every server the same keys/master.key, --master-key or masterKey setting. If that key is lost, run recover.";
@@ -99,6 +103,11 @@ public final class RecordSignatures implements RecordSigner {
       return Optional.empty();
     }
     return Optional.of("The record " + record.key() + " " + problem);
+  }
+
+  /** Returns whether a record has a signature, valid or not. */
+  public boolean exists(String key) {
+    return rows.find(key).isPresent();
   }
 
   @Override

@@ -6,9 +6,9 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * The end of a credential, trigger, role or issuer. It is final, so withdrawals from any source and
- * in any order can simply be added up. It grants nothing, so a server honors it without a
- * signature.
+ * The end of a credential, trigger, role, issuer or signed job. It is final, so withdrawals from
+ * any source and in any order can simply be added up. It grants nothing, so a server honors it
+ * without a signature.
  *
  * @param id the digest of an operator's token, or the ID of what has ended
  */
@@ -23,7 +23,9 @@ public record Withdrawal(Kind kind, String id) implements Comparable<Withdrawal>
     /** A role or issuer. */
     ACCESS,
     /** The sessions that a role had at one time. */
-    SESSIONS
+    SESSIONS,
+    /** The signature of a migration or import that has ended. */
+    SIGNATURE
   }
 
   public static Withdrawal ofOperator(String digest) {
@@ -40,6 +42,10 @@ public record Withdrawal(Kind kind, String id) implements Comparable<Withdrawal>
 
   public static Withdrawal ofAccess(String id) {
     return new Withdrawal(Kind.ACCESS, id);
+  }
+
+  static Withdrawal ofSignature(String key) {
+    return new Withdrawal(Kind.SIGNATURE, key);
   }
 
   /** Returns a revocation of a role's sessions that differs from all earlier ones. */
