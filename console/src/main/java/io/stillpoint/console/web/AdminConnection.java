@@ -175,7 +175,8 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     // A client may close its side after a complete request, and still expect the response.
-    if (event instanceof ChannelInputShutdownEvent && receiving) {
+    // The remote shell, whose responses are streamed, does so only to cancel its command.
+    if (event instanceof ChannelInputShutdownEvent && (receiving || exchange.isStreaming())) {
       closeNow();
     }
   }
@@ -186,8 +187,9 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
     channel.close();
   }
 
-  /** Releases the connection's place and its timer. Call this once the channel has closed. */
+  /** Releases the connection's place, timer and worker. Call this once the channel has closed. */
   void onClosed() {
+    exchange.cancelStream();
     timeout.cancel(false);
     server.limiter().remove(client);
   }

@@ -153,6 +153,7 @@ final class AdminServer implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {
+      exchange.releaseWorker();
       handling.release();
     }
   }

@@ -28,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds one request and its response, to which it adds the security headers. Not thread-safe: the
@@ -68,6 +69,9 @@ final class WebExchange {
 
   private final ResponseStream stream;
   private volatile boolean streaming;
+
+  /** The worker, while it streams the response. Guarded by this. */
+  private @Nullable Thread streamer;
 
   WebExchange(SocketChannel channel) {
     peer = channel.remoteAddress();
@@ -209,15 +213,38 @@ final class WebExchange {
     responseBody = body;
   }
 
-  /** Begins a successful response of unknown length, which has no time limit. */
+  /**
+   * Begins a successful response of unknown length, which has no time limit. If the client
+   * disconnects, the calling worker is interrupted, as a command of the local shell is.
+   */
   ResponseStream stream() throws IOException {
     streaming = true;
+    setStreamer(Thread.currentThread());
     DefaultHttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
     SECURITY_HEADERS.forEach(head.headers()::set);
     head.headers().set("Connection", "close").set("Content-Type", "application/octet-stream");
     HttpUtil.setTransferEncodingChunked(head, true);
     stream.send(head);
+    // Only a read notices that the client has closed the connection.
+    stream.channel().read();
     return stream;
+  }
+
+  private synchronized void setStreamer(@Nullable Thread worker) {
+    streamer = worker;
+  }
+
+  /** Keeps a late disconnect from interrupting the worker's next request. */
+  void releaseWorker() {
+    setStreamer(null);
+  }
+
+  /** Interrupts the worker if it is streaming. Any thread may call this. */
+  synchronized void cancelStream() {
+    if (streamer != null) {
+      streamer.interrupt();
+      streamer = null;
+    }
   }
 
   boolean isStreaming() {

@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.support.concurrent.Wait;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +125,24 @@ class AdminServerTest {
         Socket socket = send(server, POST + "Content-Length: 2\r\n\r\n{}")) {
       socket.shutdownOutput();
       assertTrue(readAll(socket).startsWith("HTTP/1.1 200 OK\r\n"));
+    }
+  }
+
+  @Test
+  @Tag("OPS-20")
+  void interruptsSilentCommandWhoseClientHasGone() throws Exception {
+    CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+    AdminServer.Handler command =
+        exchange -> {
+          exchange.stream();
+          interrupted.complete(!Wait.pause(Duration.ofSeconds(20)));
+        };
+    try (AdminServer server = new AdminServer(settings(Map.of("port", 0)), 0, command)) {
+      try (Socket socket = send(server, POST + "Content-Length: 2\r\n\r\n{}")) {
+        // Unread bytes would turn the orderly close into a reset.
+        assertTrue(socket.getInputStream().read(new byte[8_192]) > 0);
+      }
+      assertTrue(interrupted.get());
     }
   }
 
