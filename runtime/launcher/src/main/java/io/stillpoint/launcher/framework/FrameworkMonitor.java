@@ -1,19 +1,23 @@
 package io.stillpoint.launcher.framework;
 
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.Constants;
 import org.osgi.framework.SynchronousBundleListener;
+import org.osgi.framework.wiring.BundleRevision;
+import org.osgi.framework.wiring.BundleRevisions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows bundle events to track which bundle is starting and whether the framework is stopping.
- * Thread safe.
+ * Follows bundle events to track which bundle is starting and whether the framework is stopping. It
+ * also warns of an update that needs a refresh. Thread safe.
  */
 final class FrameworkMonitor implements SynchronousBundleListener {
   private static final Logger LOG = LoggerFactory.getLogger(FrameworkMonitor.class);
@@ -33,6 +37,30 @@ final class FrameworkMonitor implements SynchronousBundleListener {
       stopping.countDown();
       // A stopping framework never reports that it reached its start level.
       started.release();
+    } else if (event.getType() == BundleEvent.UPDATED) {
+      warnOfDependents(event.getBundle());
+    }
+  }
+
+  /**
+   * Until a refresh, the bundles that use the old classes cannot see the new version's services.
+   */
+  private static void warnOfDependents(Bundle updated) {
+    List<String> dependents =
+        updated.adapt(BundleRevisions.class).getRevisions().stream()
+            .flatMap(revision -> Stream.ofNullable(revision.getWiring()))
+            .flatMap(
+                wiring ->
+                    Stream.ofNullable(wiring.getProvidedWires(BundleRevision.PACKAGE_NAMESPACE)))
+            .flatMap(List::stream)
+            .map(wire -> wire.getRequirer().getSymbolicName())
+            .distinct()
+            .toList();
+    if (!dependents.isEmpty()) {
+      LOG.warn(
+          "The bundle {} was updated, but {} still use its old classes, and may not find its services. Refresh the bundle, or restart the server.",
+          updated.getSymbolicName(),
+          dependents);
     }
   }
 

@@ -3,7 +3,11 @@ package io.stillpoint.launcher.framework;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.stillpoint.launcher.data.DataFolder;
 import io.stillpoint.launcher.testing.FakeBundle;
 import io.stillpoint.support.lifecycle.TemporaryFiles;
@@ -18,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.Constants;
+import org.slf4j.LoggerFactory;
 
 /** Checks how the framework handles bundles that block or stop. */
 class ServerFrameworkTest {
@@ -70,6 +75,33 @@ class ServerFrameworkTest {
 
       assertFalse(Files.exists(library));
     } finally {
+      framework.stop(LONG);
+    }
+  }
+
+  @Test
+  @Tag("RT-4")
+  void warnsOfUpdateThatLeavesOtherBundlesOnOldClasses() throws Exception {
+    FakeBundle.write(
+        folder.resolve("bundles/2-storage/engine.jar"), Map.of("Export-Package", "admin"));
+    FakeBundle.write(
+        folder.resolve("bundles/2-storage/user.jar"),
+        Map.of("Import-Package", "admin,org.osgi.framework"));
+    ServerFramework framework = with(Constants.BUNDLE_DESCRIPTION);
+    framework.start(new StartupProgress(Optional.empty(), line -> {}));
+    Logger logger = (Logger) LoggerFactory.getLogger(FrameworkMonitor.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    try {
+      for (int id = 1; id <= 3; id++) {
+        framework.context().getBundle(id).update();
+      }
+
+      assertEquals(1, log.list.size());
+      assertTrue(log.list.get(0).getFormattedMessage().contains("engine was updated, but [user]"));
+    } finally {
+      logger.detachAppender(log);
       framework.stop(LONG);
     }
   }
