@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.system.AdminClient;
 import io.stillpoint.system.FelixServer;
+import io.stillpoint.system.ServiceHandle;
 import io.stillpoint.system.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,6 +96,32 @@ class HangingBundleIT {
             .lines()
             .filter(row -> row.matches(".*sqlite +0\\.\\S+ +pin.*"))
             .count());
+  }
+
+  /** Config Admin constructs the new instance on the thread that delivers all changes. */
+  @Test
+  @Tag("slow")
+  @Tag("OPS-5")
+  void refusesSettingsWhileNewInstanceHangs() throws IOException {
+    Path jar = Path.of(jar(DefectiveComponent.HANGS_STARTING));
+    BundleJar.endHangs(jar);
+    admin.shell("setting:set", "rollout.startMillis=120000");
+    admin.shell("backend:update", jar.toString());
+    admin.shell("setting:set", "rollout.startMillis=2000", "rollout.stopMillis=2000");
+    Files.delete(Path.of(jar + DefectiveComponent.RELEASE_SUFFIX));
+    Files.write(
+        data.resolve("etc/io.stillpoint.sqlite-more.cfg"), List.of("instance=more", "memory=true"));
+    ServiceHandle files =
+        ServiceHandle.of(server.context(), "io.stillpoint.plugins.config.ConfigurationReconciler");
+    Waits.until("the file is loaded", () -> files.call("inEffect").toString().contains("more"));
+
+    assertFails("Restart this server", "setting:set", "rollout.drainMillis=4000");
+    ServiceHandle health = ServiceHandle.healthCheck(server.context(), "configuration");
+    assertTrue(health.call("execute").toString().contains("Restart this server"));
+
+    BundleJar.endHangs(jar);
+    Waits.until("the warning ends", () -> !health.call("execute").toString().contains("Restart"));
+    admin.shell("setting:set", "rollout.drainMillis=4000");
   }
 
   private String jar(String defect) throws IOException {

@@ -7,6 +7,7 @@ import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.InstanceControl;
+import io.stillpoint.plugins.ConfigurationEvents;
 import io.stillpoint.plugins.ConfigurationFiles;
 import io.stillpoint.plugins.Owner;
 import io.stillpoint.plugins.config.ConfigurationPlanner.Step;
@@ -77,6 +78,7 @@ public final class ConfigurationReconciler implements ConfigurationFiles {
   private final SettingsCatalog catalog;
   private final AuditedChanges changes;
   private final PlanExecutor executor;
+  private final DeliveryWatch delivery;
   private final ConfigurationStatus startup;
   private final ScheduledExecutorService poller = Threads.scheduler("stillpoint-config", 1);
 
@@ -114,6 +116,11 @@ public final class ConfigurationReconciler implements ConfigurationFiles {
     executor =
         new PlanExecutor(
             configurations, engine, guard, changes, starting ? model().subjects() : List.of());
+    // A change stops an instance's component, and starts another.
+    delivery =
+        new DeliveryWatch(
+            new ConfigurationEvents(context, admin),
+            () -> engine.timeLimits().stop().plus(engine.timeLimits().start()));
     startup = new ConfigurationStatus(context, ConfigurationProperties.STARTUP_PID);
     if (starting) {
       startup.publish("the plugins, instances and settings of the deployment", false);
@@ -125,6 +132,7 @@ public final class ConfigurationReconciler implements ConfigurationFiles {
   @Deactivate
   void close() throws IOException {
     poller.shutdownNow();
+    delivery.close();
     startup.close();
     for (Configuration trial : configurations.list(ConfigurationStatus.TRIAL_FILTER)) {
       trial.delete();
@@ -143,8 +151,14 @@ public final class ConfigurationReconciler implements ConfigurationFiles {
     for (String pid : ServerKeys.LISTENER_PIDS) {
       configurations.problem(pid).ifPresent(text -> all.put("etc/" + pid + ".cfg", text));
     }
+    delivery.problem().ifPresent(text -> all.put("Config Admin", text));
     all.putAll(problems);
     return all;
+  }
+
+  /** Waits until the components have the changes so far, or returns why they do not get them. */
+  public Optional<String> awaitDelivery() {
+    return delivery.awaitDelivery();
   }
 
   /** Returns what Config Admin holds. Does not block. */

@@ -186,6 +186,7 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
     if (edit.remote()) {
       policy().checkInstance(keys, before.settings(), after.settings());
     }
+    DeclaredConfiguration.failOn(reconciler.awaitDelivery());
     DeclaredConfiguration.failOn(
         tester
             .findProblem(after)

@@ -67,6 +67,10 @@ public final class DeclaredConfiguration {
 
   /** Fails unless this server could use a change. Saves nothing. */
   void check(Declaration declaration) {
+    // An instance that hangs at every start must remain removable.
+    if (!(declaration instanceof Instance && declaration.isAbsent())) {
+      failOn(reconciler.awaitDelivery());
+    }
     if (declaration instanceof Settings settings) {
       checkSettings(settings);
     } else if (declaration instanceof Instance instance) {
