@@ -1,12 +1,16 @@
 package io.stillpoint.plugins;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
 import io.stillpoint.server.config.ConfigurationProperties;
+import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.support.config.ConfigurationStatus;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Dictionary;
@@ -14,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
@@ -25,6 +30,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
+import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
+import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 
 /**
  * Describes the installed backend bundles and their instance configurations. It works even while a
@@ -32,6 +39,8 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
  */
 @Component(service = BackendBundles.class)
 public final class BackendBundles {
+
+  private static final Duration DELIVERY_WAIT = Duration.ofSeconds(2);
 
   private final BundleContext context;
   private final ConfigurationAdmin configurations;
@@ -161,11 +170,26 @@ public final class BackendBundles {
     for (var component : components.getComponentDescriptionDTOs(backend.bundle())) {
       if (Arrays.asList(component.configurationPid).contains(backend.pid())) {
         ComponentDiagnostics.linkageProblem(backend.bundle(), component).ifPresent(problems::add);
-        components.getComponentConfigurationDTOs(component).stream()
+        statesOf(component).stream()
             .filter(candidate -> ComponentDiagnostics.usesConfiguration(candidate, pid))
             .forEach(candidate -> problems.addAll(ComponentDiagnostics.problems(candidate)));
       }
     }
     return problems;
+  }
+
+  /**
+   * Describes a component between two changes of configuration. Felix SCR caches a component's
+   * properties without a lock, so a component that is described while it receives them can lose
+   * them. If a change hangs, the component has long had its properties, and is described at once.
+   */
+  private Collection<ComponentConfigurationDTO> statesOf(ComponentDescriptionDTO component) {
+    CompletableFuture<Collection<ComponentConfigurationDTO>> states =
+        new ConfigurationEvents(context, configurations)
+            .submit(() -> components.getComponentConfigurationDTOs(component));
+    Wait.until(Deadline.after(DELIVERY_WAIT), Duration.ofMillis(1), states::isDone);
+    return states.cancel(false)
+        ? components.getComponentConfigurationDTOs(component)
+        : states.join();
   }
 }
