@@ -1,11 +1,15 @@
 package io.stillpoint.system;
 
+import static io.stillpoint.system.BaselineRecorder.key;
+import static io.stillpoint.system.BaselineRecorder.song;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromN;
 import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromS;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.stillpoint.system.interop.Programs;
 import io.stillpoint.system.kill.ServerProcess;
 import io.stillpoint.system.kill.Workloads;
 import java.io.IOException;
@@ -18,106 +22,186 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
-import software.amazon.awssdk.services.dynamodb.model.LimitExceededException;
-import software.amazon.awssdk.services.dynamodb.model.OperationType;
+import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import software.amazon.awssdk.services.dynamodb.model.QueryResponse;
 import software.amazon.awssdk.services.dynamodb.model.SearchVectorsResponse;
 
-/** Checks that the data and the bundle of each release still work. */
+/**
+ * Checks that the data and the plugin of each release still work. {@link BaselineRecorder} defines
+ * the data. No assertion may depend on the age of a recording.
+ */
 @Tag("RT-12")
 class BaselineIT {
-  private static final Path BASELINE =
-      Path.of(System.getProperty("stillpoint.root")).resolve("itests/baseline");
+  private static final List<Map<String, AttributeValue>> SONGS = List.of(song(1), song(2), song(3));
 
   @TempDir Path folder;
 
   @TestFactory
   @Tag("RT-7")
   Stream<DynamicTest> servesEveryRelease() throws IOException {
-    try (Stream<Path> files = Files.list(BASELINE)) {
-      List<Path> releases = files.filter(Files::isDirectory).sorted().toList();
-      return DynamicTest.stream(
-          releases.stream(),
-          Path::toString,
-          release -> assertServes(release, Files.createTempDirectory(folder, ""), 4));
+    try (Stream<Path> files = Files.walk(SourceTree.ROOT.resolve("itests/baseline"))) {
+      List<Path> recordings =
+          files.filter(file -> file.toString().endsWith(".tar.gz")).sorted().toList();
+      return DynamicTest.stream(recordings.stream(), Path::toString, this::assertServes);
     }
   }
 
-  /** Shows that the next release can be recorded and checked. */
-  @Test
-  void servesRecordingOfThisBuild() throws Exception {
-    Path baseline = folder.resolve("next");
-    // A folder created later could get the inode of the recorded one, and pass for that folder.
-    Path data = Files.createTempDirectory(folder, "");
-    Path log = folder.resolve("keep.log");
-    ProcessBuilder keep =
-        new ProcessBuilder(BASELINE.resolve("keep").toString(), baseline.toString(), "15")
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile());
-    keep.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    keep.environment().put("STILLPOINT_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
-    int status = keep.start().waitFor();
-    assertEquals(0, status, Files.readString(log));
+  /** The script {@code keep} sets the property, to keep the recording. */
+  @ParameterizedTest
+  @ValueSource(strings = {"sqlite", "postgres", "mongodb", "cassandra"})
+  @Tag("slow")
+  void servesRecordingOfThisBuild(String backend) throws Exception {
+    Path release = Path.of(System.getProperty("stillpoint.baseline", folder.toString()));
+    BaselineRecorder.record(backend, folder.resolve("recorded"), release);
 
-    // Song 4 lives so briefly here that it may have expired during the recording.
-    assertServes(baseline, data, 3);
+    assertServes(release.resolve(backend + ".tar.gz"));
   }
 
-  /** The script {@code keep} describes the content. Nothing here depends on its age. */
-  private void assertServes(Path baseline, Path data, int songsAtStop) throws Exception {
-    Path file = baseline.resolve("data.tar.gz");
-    ProcessBuilder tar = new ProcessBuilder("tar", "--no-same-owner", "-xzf", file.toString());
-    assertEquals(0, tar.directory(data.toFile()).start().waitFor());
-    List<String> key = Files.readAllLines(data.resolve("credentials"));
-    Instant stopped = Instant.now();
-    try (ServerProcess server =
-            ServerProcess.start(
-                data, Map.of("io.stillpoint.vendor-old.cfg", List.of("instance=old")));
-        DynamoDbClient client = SharedServer.client(server.endpoint(), key.get(0), key.get(1));
-        StreamConsumer stream = new StreamConsumer(client, "Music")) {
-      // A data folder that is unpacked at another path may be a clone.
-      String moved = server.shell("recover --yes --choose deployment/clone=move");
-      assertTrue(moved.contains("Applied (move)"), moved);
-      server.command("backend:install " + file.resolveSibling("example-backend.jar"));
-      server.command("instance:test old");
-      Waits.until("TTL has deleted song 4", () -> songs(client, "Music").size() == 3);
+  private void assertServes(Path recording) throws Exception {
+    String backend = recording.getFileName().toString().replace(".tar.gz", "");
+    Path data = unpack(recording);
+    try (BaselineDatabase database = BaselineDatabase.create(backend)) {
+      database.load(Files.readString(data.resolve(BaselineRecorder.DUMP)));
+      try (ServerProcess server = ServerProcess.start(data, List.of(), database.environment());
+          DynamoDbClient client = client(server, "app")) {
+        confirmMove(server);
+        assertKeepsTable(server, client);
+        assertKeepsKeysAndRole(server);
+        assertKeepsDeclarations(server);
+        assertContinuesChangeLog(server, client);
+        if (backend.equals("sqlite")) {
+          assertKeepsPluginAndSwap(server, client);
+          assertRecoversFromBackupStore(recording, data.resolve("keys/master.key"));
+        }
+      }
+    }
+  }
+
+  private Path unpack(Path recording, String... members) throws Exception {
+    Path data = Files.createTempDirectory(folder, "");
+    var tar = new ProcessBuilder("tar", "--no-same-owner", "-xzf", recording.toString());
+    tar.command().addAll(List.of(members));
+    Programs.run(tar.directory(data.toFile()));
+    return data;
+  }
+
+  /** The server suspects a clone, unless its folder happens to have the recorded inode. */
+  private static void confirmMove(ServerProcess server) throws Exception {
+    if (server.shell("recover").contains("deployment/clone")) {
+      assertContains(
+          "Applied (move)", server.shell("recover --yes --choose deployment/clone=move"));
+    }
+  }
+
+  private static void assertKeepsTable(ServerProcess server, DynamoDbClient client)
+      throws Exception {
+    assertEquals(SONGS, songs(client, "Music"));
+    assertIndexed(client);
+    String arn = client.describeTable(r -> r.tableName("Music")).table().tableArn();
+    assertEquals("red", client.listTagsOfResource(r -> r.resourceArn(arn)).tags().get(0).value());
+    // The result is the same whether or not the stored token has expired.
+    BaselineRecorder.transact(client);
+    server.command("backup:verify kept");
+  }
+
+  private static void assertKeepsKeysAndRole(ServerProcess server) throws Exception {
+    try (DynamoDbClient fan = client(server, "fan");
+        DynamoDbClient revoked = client(server, "revoked")) {
+      assertEquals(song(1), fan.getItem(r -> r.tableName("Music").key(key("a", 1))).item());
+      assertEquals(
+          "AccessDeniedException",
+          errorOf(() -> fan.getItem(r -> r.tableName("Music").key(key("b", 1)))));
+      assertEquals("UnrecognizedClientException", errorOf(revoked::listTables));
+    }
+  }
+
+  /** Lists the declarations with the recorded operator's token. */
+  private static void assertKeepsDeclarations(ServerProcess server) throws Exception {
+    String console = server.awaitOutput("console +(http://[\\d.:]+)");
+    var remote =
+        new ProcessBuilder(
+            SourceTree.ROOT + "/bin/stillpoint",
+            "--url",
+            console,
+            "setting:list; issuer:list; role:show fan");
+    remote.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    remote.environment().put("STILLPOINT_TOKEN", credential(server, "ada").get("token").asText());
+    String listed = Programs.run(remote);
+    assertContains("account.*.maxTables", listed);
+    assertContains(BaselineRecorder.ISSUER, listed);
+    assertContains("user/app", listed);
+  }
+
+  /** Lets a recorded item expire, and follows its deletion to the stream, trigger and archive. */
+  private static void assertContinuesChangeLog(ServerProcess server, DynamoDbClient client)
+      throws Exception {
+    Map<String, AttributeValue> expired = new HashMap<>(song(1));
+    expired.put("expires", fromN("" + (Instant.now().getEpochSecond() - 1)));
+    client.putItem(r -> r.tableName("Music").item(expired));
+    try (StreamConsumer stream = new StreamConsumer(client, "Music")) {
       Waits.until(
           "the stream has the deletion",
-          () -> stream.poll().stream().anyMatch(each -> each.eventName() == OperationType.REMOVE));
-      assertIndexed(client);
-      String arn = client.describeTable(r -> r.tableName("Music")).table().tableArn();
-      assertEquals("red", client.listTagsOfResource(r -> r.resourceArn(arn)).tags().get(0).value());
-
-      Waits.untilRestorable(client, "Music", stopped);
-      server.command("backup:restore kept Backup --on old");
-      server.command("backup:restore Music Archive --time " + stopped);
-      server.command("table:verify Music");
-      List<Map<String, AttributeValue>> songs = songs(client, "Music");
-      assertEquals(songs.subList(0, 2), songs(client, "Backup"));
-      assertEquals(songs, songs(client, "Archive").subList(0, 3));
-      assertTrue(songs(client, "Archive").size() >= songsAtStop, "the archive has every song");
-      assertKeepsSignedRecords(server, client);
+          () ->
+              stream.poll().stream().anyMatch(each -> expired.equals(each.dynamodb().oldImage())));
     }
-  }
-
-  /** The sample has a trigger without a function, and a shared limit of three tables. */
-  private static void assertKeepsSignedRecords(ServerProcess server, DynamoDbClient client)
-      throws Exception {
-    client.putItem(
-        r -> r.tableName("Music").item(Map.of("artist", fromS("a"), "song", fromN("5"))));
+    Waits.untilRestorable(client, "Music", Instant.now());
     Workloads.await(
         "the trigger posts a change",
         () -> server.command("trigger:list").contains("Cannot reach the function"));
-    assertThrows(LimitExceededException.class, () -> TestTable.withHashKey(client, "fourth"));
+    server.command("table:verify Music --archive");
+  }
+
+  private static void assertKeepsPluginAndSwap(ServerProcess server, DynamoDbClient client)
+      throws Exception {
+    Files.writeString(server.data().resolve("etc/io.stillpoint.vendor-old.cfg"), "instance=old");
+    server.awaitServing("old");
+    server.command("instance:test old");
+    server.command("backup:restore kept Backup --on old");
+    assertEquals(List.of(song(1), song(2), song(4)), songs(client, "Backup"));
+
+    server.command("swap:back Moved");
+    server.command("swap:status Moved --wait");
+    assertEquals(List.of(song(1)), songs(client, "Moved"));
+  }
+
+  /** A new deployment reads the saved state, and the archive even after its recovery period. */
+  private void assertRecoversFromBackupStore(Path recording, Path masterKey) throws Exception {
+    Path data = unpack(recording, "store", BaselineRecorder.CREDENTIALS);
+    try (ServerProcess server = ServerProcess.start(data);
+        DynamoDbClient client = client(server, "app")) {
+      server.command("backup:restore --all --declare all --yes --master-key-file " + masterKey);
+      assertEquals(SONGS, songs(client, "Music"));
+      assertKeepsKeysAndRole(server);
+    }
+  }
+
+  private static JsonNode credential(ServerProcess server, String name) throws IOException {
+    return AdminClient.parse(Files.readString(server.data().resolve(BaselineRecorder.CREDENTIALS)))
+        .get(name);
+  }
+
+  private static DynamoDbClient client(ServerProcess server, String name) throws IOException {
+    JsonNode key = credential(server, name);
+    return SharedServer.client(
+        server.endpoint(), key.get("accessKeyId").asText(), key.get("secretAccessKey").asText());
+  }
+
+  private static String errorOf(Runnable request) {
+    return assertThrows(DynamoDbException.class, request::run).awsErrorDetails().errorCode();
+  }
+
+  private static void assertContains(String expected, String output) {
+    assertTrue(output.contains(expected), output);
   }
 
   private static List<Map<String, AttributeValue>> songs(DynamoDbClient client, String table) {
-    return client.scan(r -> r.tableName(table)).items();
+    return client.scan(r -> r.tableName(table).consistentRead(true)).items();
   }
 
   private static void assertIndexed(DynamoDbClient client) {
