@@ -1,0 +1,38 @@
+version: 2
+updates:
+  - package-ecosystem: maven
+    directories: [/, /examples/kcl, /examples/tenants, /examples/testcontainers]
+    schedule: {interval: weekly}
+    # These versions are those of Cassandra's release.
+    exclude-paths: [itests/cassandra-server/pom.xml]
+    groups:
+      libraries:
+        update-types: [minor, patch]
+        # Each of these needs the same update in itests/scripts.
+        exclude-patterns: ["org.mvnpm*", "org.webjars*"]
+      console-scripts:
+        patterns: ["org.mvnpm*", "org.webjars*"]
+    ignore:
+      # Later versions do not run on JDK 17.
+      - dependency-name: com.google.errorprone:error_prone_core
+  - package-ecosystem: npm
+    directories: [/itests/scripts, /sdk/npm/test, /examples/lambda, /examples/tenants, /examples/vitest]
+    schedule: {interval: monthly}
+    groups:
+      packages:
+        update-types: [minor, patch]
+    ignore:
+      # These follow the versions in pom.xml.
+      - dependency-name: "@codemirror/*"
+      - dependency-name: "@lezer/*"
+      - dependency-name: preact
+      - dependency-name: uplot
+  - package-ecosystem: pip
+    directory: /examples/pytest
+    schedule: {interval: monthly}
+  - package-ecosystem: github-actions
+    directories: [/, /.github/actions/provision]
+    schedule: {interval: monthly}
+    groups:
+      actions:
+        patterns: ["*"]
