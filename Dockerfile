@@ -7,7 +7,7 @@ RUN make-jre /opt/java
 FROM java AS server
 WORKDIR /source
 COPY . .
-RUN mkdir /opt/stillpoint && cp -R bin LICENSE /opt/stillpoint \
+RUN mkdir /opt/stillpoint && cp -R bin LICENSE NOTICE /opt/stillpoint \
  && if [ -f pom.xml ]; then \
       mvn -ntp -B package -DskipTests -Dassembly.skipAssembly -P '!analysis' -pl runtime/launcher -am \
       && cp -R runtime/launcher/target/stillpoint/* runtime/launcher/src/main/dist/THIRD-PARTY.md /opt/stillpoint; \

@@ -68,7 +68,6 @@
                   </fileset>
                 </zip>
                 <copy todir="${project.build.outputDirectory}/META-INF">
-                  <file file="${project.basedir}/../../LICENSE"/>
                   <file file="${project.basedir}/../../runtime/launcher/src/main/dist/THIRD-PARTY.md"/>
                 </copy>
               </target>

@@ -26,6 +26,7 @@
         <include>CONTRIBUTING.md</include>
         <include>Dockerfile</include>
         <include>LICENSE</include>
+        <include>NOTICE</include>
         <include>README.md</include>
         <include>SECURITY.md</include>
         <include>docs/**</include>
