@@ -196,6 +196,19 @@
       <artifactId>jspecify</artifactId>
       <version>${jspecify.version}</version>
     </dependency>
+    <!-- The console's bundle has one script from each of these, and from each of their dependencies. -->
+    <dependency>
+      <groupId>org.mvnpm.at.codemirror</groupId>
+      <artifactId>commands</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.codemirror</groupId>
+      <artifactId>lang-json</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.codemirror</groupId>
+      <artifactId>lint</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
@@ -214,6 +227,8 @@
             <configuration>
               <projectType>application</projectType>
               <includeProvidedScope>false</includeProvidedScope>
+              <!-- The copy that adds the runtime must not have the same serial number. -->
+              <includeBomSerialNumber>false</includeBomSerialNumber>
               <outputFormat>json</outputFormat>
               <outputName>${project.build.finalName}-cyclonedx</outputName>
               <skipNotDeployed>false</skipNotDeployed>
@@ -241,12 +256,23 @@
                   <arg value="${base}.tar.gz"/>
                   <arg value="${project.build.directory}"/>
                 </exec>
+                <!-- The files with a runtime get an SBOM of their own, which lists the runtime first. -->
+                <property name="packed.sbom" value="${base}-${packed.platform}-cyclonedx.json"/>
+                <loadfile property="runtime.component" srcFile="${project.basedir}/runtime-component.json">
+                  <filterchain>
+                    <expandproperties/>
+                  </filterchain>
+                </loadfile>
+                <copy file="${base}-cyclonedx.json" tofile="${packed.sbom}" overwrite="true"/>
+                <replaceregexp file="${packed.sbom}" match="^ {2}.components. : \[" replace="\0${runtime.component}," flags="m" encoding="UTF-8"/>
                 <checksum algorithm="SHA-256" fileext=".sha256" format="MD5SUM" forceoverwrite="true">
                   <file file="${base}.tar.gz"/>
                   <file file="${base}-${packed.platform}.tar.gz"/>
                   <file file="${base}-${packed.platform}.tgz"/>
                   <file file="${base}-cyclonedx.json"/>
+                  <file file="${packed.sbom}"/>
                 </checksum>
+                <attachartifact file="${packed.sbom}" classifier="${packed.platform}-cyclonedx" type="json"/>
                 <attachartifact file="${base}.tar.gz" type="tar.gz"/>
                 <attachartifact file="${base}-${packed.platform}.tar.gz" classifier="${packed.platform}" type="tar.gz"/>
                 <attachartifact file="${base}-${packed.platform}.tgz" classifier="${packed.platform}" type="tgz"/>

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.stillpoint.system.dynamics.TableWorkload;
 import io.stillpoint.system.kill.ServerProcess;
 import java.io.ByteArrayInputStream;
@@ -101,8 +102,27 @@ class ReleaseIT {
   void publishesArchiveAndNpmPackageWithRuntime() throws Exception {
     String npmPackage = artifact("distribution", ".tgz").toString();
     for (String file : List.of(npmPackage, npmPackage.replaceAll("tgz$", "tar.gz"))) {
-      assertTrue(run(folder, "tar -tzf '" + file + "'").contains("/jre/bin/java\n"), file);
+      String listing = run(folder, "tar -tzf '" + file + "'");
+      assertTrue(listing.contains("/jre/bin/java\n"), file);
+      assertTrue(listing.lines().anyMatch(name -> name.matches("[^/]+/NOTICE")), file);
     }
+  }
+
+  @Test
+  void sbomOfFilesWithRuntimeAddsThatRuntime() throws Exception {
+    String release =
+        run(folder, "tar -xzOf '" + artifact("distribution", ".tgz") + "' package/jre/release");
+    ArrayNode components = sbomBeside(".tgz");
+
+    String version = components.remove(0).get("purl").asText().replace("pkg:generic/openjdk@", "");
+    assertTrue(release.contains("JAVA_VERSION=\"" + version + "\""), release);
+    assertEquals(sbomBeside(".pom"), components);
+  }
+
+  /** Returns the components of the SBOM that is for the same platform as another file. */
+  private static ArrayNode sbomBeside(String suffix) throws IOException {
+    String sbom = artifact("distribution", suffix).toString().replace(suffix, "-cyclonedx.json");
+    return new ObjectMapper().readTree(Path.of(sbom).toFile()).withArray("components");
   }
 
   @Test
@@ -128,20 +148,28 @@ class ReleaseIT {
     for (Path jar : files(home, ".jar")) {
       addDigests(jar.getFileName().toString(), Files.readAllBytes(jar), shipped);
     }
-    JsonNode sbom =
-        new ObjectMapper().readTree(artifact("distribution", "-cyclonedx.json").toFile());
+    Set<String> scripts = entries(files(home, "stillpoint-console.jar").get(0));
+    scripts.removeIf(entry -> !entry.startsWith("web/npm."));
     Set<String> engineBundle = entries(files(home, "stillpoint-engine.jar").get(0));
-    for (JsonNode library : sbom.get("components")) {
+    for (JsonNode library : sbomBeside(".pom")) {
       List<String> digests = library.get("hashes").findValuesAsText("content");
       // The engine's bundle holds the classes of several modules instead of their jars.
       String classes = "io/" + library.get("name").asText().replace('-', '/') + "/";
       assertTrue(
           shipped.keySet().removeAll(digests)
+              || scripts.remove(scriptOf(library))
               || engineBundle.stream().anyMatch(entry -> entry.startsWith(classes)),
           () -> "not shipped: " + library.get("purl"));
     }
     // The matrix behind contract:run is Stillpoint's own test code.
     assertEquals(List.of("stillpoint-tck.jar"), List.copyOf(shipped.values()), "not listed");
+    assertEquals(Set.of(), scripts, "not listed");
+  }
+
+  /** Returns the name that the console's bundle gives to the script of an npm package. */
+  private static String scriptOf(JsonNode library) {
+    String name = library.get("group").asText() + "-" + library.get("name").asText();
+    return name.replaceFirst("org\\.mvnpm(\\.at\\.|-)", "web/npm.") + ".js";
   }
 
   private static Set<String> entries(Path jar) throws IOException {
