@@ -28,6 +28,13 @@
       <artifactId>cassandra-all</artifactId>
       <version>${cassandra.server.version}</version>
       <scope>provided</scope>
+      <exclusions>
+        <!-- Only "nodetool sjk" needs these, and their poms are invalid. -->
+        <exclusion>
+          <groupId>org.perfkit.sjk.parsers</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 
