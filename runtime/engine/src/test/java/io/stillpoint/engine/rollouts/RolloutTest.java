@@ -176,6 +176,11 @@ class RolloutTest {
     Terms withdrawal = new Terms(Occasion.WITHDRAWAL, false, true);
     assertTrue(begin("w", NEW, withdrawal, "a").fail("a", "Its calls fail.").cancel().holds("c"));
     assertFalse(UPGRADE.fail("a", "It throws.").holds("c"));
+
+    Rollout rollback =
+        begin("r", OLD, new Terms(Occasion.ROLLBACK, false), "a").fail("a", "It hangs.");
+    assertTrue(rollback.holds("c"));
+    assertFalse(rollback.cancel().holds("c"), "the operator has given up the rollback");
   }
 
   private static Plugin plugin(String version) {

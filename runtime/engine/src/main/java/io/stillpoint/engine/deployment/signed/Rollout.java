@@ -119,10 +119,13 @@ public record Rollout(
 
   /**
    * Returns whether a server must not catch up with the declared plugin while this rollout is open.
-   * A halted withdrawal holds all servers, because the failed version is still the declared one.
+   * A halted withdrawal holds all servers, because the failed version is still the declared one. So
+   * does a halted rollback, until the operator cancels it.
    */
   public boolean holds(String server) {
-    return servers.contains(server) || (isHalted() && terms.occasion() == Occasion.WITHDRAWAL);
+    return servers.contains(server)
+        || (isHalted() && terms.occasion() == Occasion.WITHDRAWAL)
+        || (state == State.HALTED && terms.occasion() == Occasion.ROLLBACK);
   }
 
   /** Returns whether the next server that runs the change must serve for the canary time. */
