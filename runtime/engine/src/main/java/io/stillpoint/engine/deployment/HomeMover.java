@@ -29,6 +29,7 @@ public record HomeMover(
     Metadata metadata,
     HomeLocator homeLocator,
     ServerRegistry servers,
+    long heapBytes,
     StepListener<Step> onStep) {
   private static final MetadataCollection STORE = StoreIdentity.COLLECTION;
 
@@ -47,6 +48,11 @@ public record HomeMover(
           + " lost. Stop it or, if its process has ended, run server:dismiss %s.";
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final Duration COPY_TIMEOUT = Duration.ofMinutes(5);
+
+  /** Allows for the copies that both backends' drivers make, and for the requests that continue. */
+  private static final int HEAP_PER_JAR_BYTE = 8;
+
+  private static final int JAR_PARTS_PER_PAGE = 8;
 
   /** The durable steps of a move. */
   public enum Step {
@@ -73,6 +79,7 @@ public record HomeMover(
     try (Lease<CoordinationStore> from = metadata.lease();
         Lease<CoordinationStore> to = backends.leaseCoordination(target)) {
       if (!metadata.isHome(target)) {
+        requireRoomForJars(from.service());
         requireUnused(to.service(), target);
         // Whatever happens from here on, the markers decide where the store is.
         homeLocator.doubt();
@@ -126,6 +133,26 @@ public record HomeMover(
     own.forEach((key, value) -> rows.add(new VersionedRow(STORE.name(), key, revision, value)));
     return new Contents(
         source.epoch(), revision, rows, source.intents(), source.jobs(), source.publications());
+  }
+
+  /** A move holds the whole store in memory. Only the plugins' jars can make that store large. */
+  private void requireRoomForJars(CoordinationStore store) {
+    Deadline deadline = Deadline.after(COPY_TIMEOUT);
+    long needed = 0;
+    String after = "";
+    List<VersionedRow> page;
+    do {
+      page = Rows.of(store).list(MetadataCollection.JAR_PARTS, after, JAR_PARTS_PER_PAGE, deadline);
+      for (VersionedRow part : page) {
+        needed += (long) HEAP_PER_JAR_BYTE * part.value().length();
+        after = part.key();
+      }
+    } while (!page.isEmpty());
+    if (needed > heapBytes) {
+      throw ServiceException.validation(
+          "Moving the plugins' jars needs a heap of more than %s MiB. Restart the server with a larger -Xmx in STILLPOINT_JAVA_OPTS."
+              .formatted(needed >> 20));
+    }
   }
 
   /** Accepts an empty store, and one that an earlier move has left behind. */

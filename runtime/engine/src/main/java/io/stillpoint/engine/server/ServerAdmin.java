@@ -132,7 +132,14 @@ public final class ServerAdmin implements Servers {
     this.keys = keys;
     this.jobs = jobs;
     this.readiness = readiness;
-    mover = new HomeMover(backends, metadata, homeLocator, servers, StepListener.none());
+    mover =
+        new HomeMover(
+            backends,
+            metadata,
+            homeLocator,
+            servers,
+            Runtime.getRuntime().maxMemory(),
+            StepListener.none());
     this.servers = servers;
     startup = backends.clock().after(STARTUP);
     // Two threads, because a health check can take seconds, and must not delay a heartbeat.

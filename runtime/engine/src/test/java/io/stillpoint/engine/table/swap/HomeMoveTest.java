@@ -41,6 +41,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("COORD-11")
 @Tag("ci")
 class HomeMoveTest {
+  private static final long HEAP_BYTES = 16 << 20;
+
   @TempDir Path folder;
 
   private final Map<String, TestBackend> instances =
@@ -90,6 +92,7 @@ class HomeMoveTest {
             server.deployment.metadata,
             server.deployment.homeLocator,
             server.deployment.servers,
+            HEAP_BYTES,
             StepListeners.of(onStep))
         .moveTo(target);
   }
@@ -111,6 +114,17 @@ class HomeMoveTest {
 
   private StoreTransfer store(String instance) {
     return instances.get(instance).coordination().transfer().orElseThrow();
+  }
+
+  @Test
+  void refusesJarsThatCouldExhaustTheHeap() {
+    SwapServer server = startWithTable();
+    for (int part = 0; part < 9; part++) {
+      server.deployment.metadata.put(
+          MetadataCollection.JAR_PARTS, "jar/" + part, Bytes.wrap(new byte[256 << 10]));
+    }
+
+    assertRefused("a heap of more than 18 MiB", server, "right", step -> {});
   }
 
   @Test
