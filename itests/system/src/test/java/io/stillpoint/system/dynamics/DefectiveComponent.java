@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.osgi.framework.BundleActivator;
@@ -74,6 +75,12 @@ public final class DefectiveComponent {
    * tables.
    */
   public static final String FAILS_USER_SCANS = "failsUserScans";
+
+  /**
+   * In the check of a new version, a table's deletion lasts until {@link BundleJar#endHangs}, and
+   * then leaves the table.
+   */
+  public static final String KEEPS_TABLES_SLOWLY = "keepsTablesSlowly";
 
   static final String DEFECT_HEADER = "Defect";
   static final String COMPONENT_HEADER = "Defect-Component";
@@ -161,6 +168,11 @@ public final class DefectiveComponent {
         (proxy, method, arguments) -> {
           if (method.getName().equals(defect)) {
             throw new IllegalStateException("planted defect");
+          } else if (defect.equals(KEEPS_TABLES_SLOWLY)
+              && method.getName().equals("delete")
+              && Thread.currentThread().getName().contains("probe-catalog")) {
+            hangIf(KEEPS_TABLES_SLOWLY, context);
+            return Optional.empty();
           }
           return forward(target, method, arguments);
         });

@@ -18,6 +18,10 @@ record PluginControl(FelixServer server) {
         "update", source(jar), rollouts().newRecord(PACKAGE + "Consent", false, false), false);
   }
 
+  ServiceHandle rollBack(String backend) {
+    return change("rollBack", backend, false, false);
+  }
+
   ServiceHandle uninstall(String backend) {
     return change("uninstall", backend, false, false);
   }

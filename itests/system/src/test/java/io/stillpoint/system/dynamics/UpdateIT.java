@@ -233,6 +233,26 @@ class UpdateIT {
     new HistoryChecker().check(history.entries(), List.of(dump)).assertAccepted();
   }
 
+  /** A rollback begins no probation, and neither does catching up with other servers. */
+  @Test
+  @Tag("slow")
+  void warnsOfCheckThatFailsLateOutsideProbation() throws Exception {
+    Path slow =
+        BundleJar.shipped(
+            "sqlite", jars.resolve("slow.jar"), "0.1.1", 0, DefectiveComponent.KEEPS_TABLES_SLOWLY);
+    update(slow);
+    update(BundleJar.withVersion(jars.resolve("good.jar"), "0.1.2"));
+    new PluginControl(server).rollBack("sqlite");
+
+    BundleJar.endHangs(slow);
+
+    ServiceHandle plugins = ServiceHandle.of(server.context(), "io.stillpoint.plugins.Plugins");
+    Workloads.await(
+        "health warns",
+        () ->
+            plugins.call("warnings").toString().contains("'local' failed its compatibility check"));
+  }
+
   @Test
   void rejectsEachMutantAndThenAcceptsGoodVersion() throws Exception {
     for (String defect :

@@ -2,6 +2,7 @@ package io.stillpoint.plugins.probation;
 
 import io.stillpoint.engine.admin.CallCounts;
 import io.stillpoint.engine.admin.CallStatistics;
+import io.stillpoint.engine.admin.CompatibilityResult;
 import io.stillpoint.engine.admin.InstanceChecks;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.engine.admin.PluginStanding;
@@ -125,6 +126,21 @@ public final class Probation {
                       : "It cannot be rolled back, so it stays. Update to a corrected version."));
     }
     return Optional.empty();
+  }
+
+  /**
+   * Describes the compatibility checks that have failed after their instances began to serve, if no
+   * probation acts on them. Any thread may call this.
+   */
+  public List<String> unwatchedFailures(BackendBundle backend) {
+    if (updateOf(backend).isPresent()) {
+      return List.of();
+    }
+    return engine.serving(backend.bundle().getBundleId()).stream()
+        .filter(name -> checks.resultOfUpdate(name) instanceof CompatibilityResult.Failed)
+        .flatMap(name -> checks.resultOfUpdate(name).problem(name).stream())
+        .map(problem -> problem + " Replace " + backend.title() + " before this server restarts.")
+        .toList();
   }
 
   /** Returns the instances of the installed versions that have failed. Any thread may call this. */
