@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
@@ -77,8 +78,8 @@ public final class DefectiveComponent {
   public static final String FAILS_USER_SCANS = "failsUserScans";
 
   /**
-   * In the check of a new version, a table's deletion lasts until {@link BundleJar#endHangs}, and
-   * then leaves the table.
+   * The first deletion of a table lasts until {@link BundleJar#endHangs}, and then leaves the
+   * table.
    */
   public static final String KEEPS_TABLES_SLOWLY = "keepsTablesSlowly";
 
@@ -111,6 +112,7 @@ public final class DefectiveComponent {
 
   private final BundleContext context;
   private final String defect;
+  private final AtomicBoolean hasDeleted = new AtomicBoolean();
   private final Object real;
 
   public DefectiveComponent(BundleContext context, Map<String, Object> configuration)
@@ -170,7 +172,8 @@ public final class DefectiveComponent {
             throw new IllegalStateException("planted defect");
           } else if (defect.equals(KEEPS_TABLES_SLOWLY)
               && method.getName().equals("delete")
-              && Thread.currentThread().getName().contains("probe-catalog")) {
+              && type == StorageEngine.class
+              && !hasDeleted.getAndSet(true)) {
             hangIf(KEEPS_TABLES_SLOWLY, context);
             return Optional.empty();
           }
