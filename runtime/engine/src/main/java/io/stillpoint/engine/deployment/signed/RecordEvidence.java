@@ -81,17 +81,13 @@ public final class RecordEvidence {
   /**
    * Treats an exported text like the copy of one more server: its withdrawals apply, it replaces an
    * ancestor, and it waits for {@code recover} if it has diverged. Later exports include all of
-   * that. Ignores a text that is damaged or another deployment's. If this server's master key has
-   * not signed the text, as after a rotation that a restore has undone, only its withdrawals apply.
+   * that. Ignores a text that is forged, damaged or another deployment's.
    */
   public void offer(String text) {
     verify(text, keys::hasSigned)
         .filter(offered -> !offered.equals(store.localCopy()))
         .filter(offered -> offered.deployment().equals(store.deploymentId()))
         .ifPresent(store::consider);
-    verify(text, signature -> !keys.hasSigned(signature))
-        .filter(offered -> offered.deployment().equals(store.deploymentId()))
-        .ifPresent(offered -> store.remember(offered.withdrawn()));
   }
 
   /**

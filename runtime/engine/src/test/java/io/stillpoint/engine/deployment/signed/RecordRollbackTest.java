@@ -225,11 +225,10 @@ class RecordRollbackTest extends RecordFixture {
   @Test
   void evidenceRestoresRecordThatNoServerRemembers() throws IOException {
     add(first, "newer");
-    String earlier = TestKeys.evidence(ring("first")).export().orElseThrow();
     revoke(first, "old");
     String evidence = TestKeys.evidence(ring("first")).export().orElseThrow();
     restore.run();
-    TestKeys.evidence(ring("new")).offer(earlier.replace("newer", "mallory"));
+    TestKeys.evidence(ring("new")).offer(evidence.replace("newer", "mallory"));
     assertEquals(Set.of("old"), operators(server("new")));
     TestKeys.evidence(ring("new")).offer(evidence);
     assertEquals(Set.of("newer"), operators(server("newest")));
@@ -237,7 +236,6 @@ class RecordRollbackTest extends RecordFixture {
 
   @Test
   void evidenceOutlastsRotationIfServerHasBothMasterKeys() throws IOException {
-    add(first, "newer");
     revoke(first, "old");
     KeyRing rotated = ring("first");
     rotated.rotate(key -> List.of());
@@ -246,20 +244,7 @@ class RecordRollbackTest extends RecordFixture {
     KeyRing next = ring("new");
     Files.copy(folders.resolve("first/master.key"), folders.resolve("new/master.key.new"));
     TestKeys.evidence(next).offer(evidence);
-    assertEquals(Set.of("newer"), operators(TestKeys.records(next)));
-  }
-
-  @Test
-  void revocationOutlastsRotationIfServerHasOnlyOldMasterKey() throws IOException {
-    revoke(first, "old");
-    KeyRing rotated = ring("first");
-    rotated.rotate(key -> List.of());
-    String evidence = TestKeys.evidence(rotated).export().orElseThrow();
-    restore.run();
-
-    TestKeys.evidence(ring("new")).offer(evidence);
-
-    assertEquals(Set.of(), operators(server("new")));
+    assertEquals(Set.of(), operators(TestKeys.records(next)));
   }
 
   @Test
