@@ -51,7 +51,7 @@ record PluginCommands(Simulation simulation, Site site) {
     }
     Defect defect =
         simulation.oneIn(4) ? Defect.NONE : simulation.pick(List.of(Defect.values())).orElseThrow();
-    // A server that knows of no other is no canary. See known-problems.md.
+    // A server that knows of no other is no canary. See docs/operating/deployment.md.
     Reply<List<Servers.Summary>> others = site.call(first, Servers.class, Servers::others);
     boolean knowsAll =
         others.succeeded() && others.value().size() >= site.deployment.servers().size() - 1;
