@@ -222,12 +222,15 @@ public final class BackupStores {
     return open(bucket.location());
   }
 
-  /** Writes and deletes an object in a store that is not in use yet. */
-  void probe(StoreLocation location) {
-    BackupStore store = open(location);
+  /** Tests settings that are not in use yet: they must write, and decrypt what backups need. */
+  void probe(BackupSettings proposed) {
+    BackupStore store = openStore(proposed);
     String key = "probe-" + UUID.randomUUID();
     store.put(key, Bytes.utf8(key));
     store.delete(key);
+    for (BackupStore.StoredObject file : store.list(StoredRecords.DEPLOYMENTS)) {
+      StoredRecords.readIntact(store, file.key(), content -> content);
+    }
   }
 
   /** Lists a bucket that is not in use yet. Writes nothing, because imports need only read it. */

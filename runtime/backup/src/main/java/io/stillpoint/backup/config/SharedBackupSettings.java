@@ -60,7 +60,7 @@ public final class SharedBackupSettings implements SharedSettings {
     if (host.isolation().isEmpty()
         && !BackupSettings.storeKeys(before).equals(BackupSettings.storeKeys(after))) {
       try {
-        stores.probe(BackupSettings.of(after, dataFolder).store());
+        stores.probe(BackupSettings.of(after, dataFolder));
       } catch (BackupException e) {
         throw new AdminException(
             "The test of the backup store failed, and nothing was saved: " + e.getMessage());

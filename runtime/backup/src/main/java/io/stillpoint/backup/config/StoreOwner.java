@@ -224,6 +224,6 @@ public final class StoreOwner {
   }
 
   private static String fileOf(String deployment) {
-    return "deployments/" + deployment + ".owner";
+    return StoredRecords.DEPLOYMENTS + deployment + ".owner";
   }
 }

@@ -17,6 +17,9 @@ import java.util.function.Function;
  * version. Methods block.
  */
 public final class StoredRecords {
+  /** The folder with each deployment's saved state, owner token and heartbeat. */
+  public static final String DEPLOYMENTS = "deployments/";
+
   private StoredRecords() {}
 
   /**

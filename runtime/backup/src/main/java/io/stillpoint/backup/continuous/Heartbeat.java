@@ -55,7 +55,7 @@ record Heartbeat(String server, Map<String, Claim> claims) {
   }
 
   static String key(String deployment) {
-    return "deployments/" + deployment + ".heartbeat";
+    return StoredRecords.DEPLOYMENTS + deployment + ".heartbeat";
   }
 
   /**

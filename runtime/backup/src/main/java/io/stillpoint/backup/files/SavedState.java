@@ -54,7 +54,7 @@ public record SavedState(
     Set<String> supersededTimelines,
     Map<String, String> declarations,
     Optional<String> record) {
-  static final String ROOT = "deployments/";
+  static final String ROOT = StoredRecords.DEPLOYMENTS;
   private static final String SUFFIX = ".json";
   private static final int FORMAT = 2;
   private static final FieldType<Set<String>> IDS = setOf(TEXT);

@@ -30,13 +30,21 @@ class EncryptedStoreTest {
   @TempDir Path folder;
 
   private BackupStore store(boolean allowUnencrypted, String... keys) throws IOException {
+    return stores(allowUnencrypted, keys).store();
+  }
+
+  private void probe(boolean allowUnencrypted, String... keys) throws IOException {
+    stores(false).probe(stores(allowUnencrypted, keys).settings());
+  }
+
+  private BackupStores stores(boolean allowUnencrypted, String... keys) throws IOException {
     Map<String, String> settings = new HashMap<>();
     settings.put("store.allowUnencrypted", "" + allowUnencrypted);
     for (String key : keys) {
       Path file = Files.writeString(folder.resolve(key), key.repeat(16));
       settings.merge("store.encryptionKey", "file:" + file, (first, next) -> first + ", " + next);
     }
-    return BackupStores.of(folder, settings, null).store();
+    return BackupStores.of(folder, settings, null);
   }
 
   private static void assertFails(String message, BackupStore store, String key) {
@@ -81,6 +89,19 @@ class EncryptedStoreTest {
     assertFails("a.enc is damaged", store, "a");
     Files.write(folder.resolve("store/b.enc"), good);
     assertFails("exchanged", store, "b");
+  }
+
+  @Test
+  void refusesSettingsThatWouldStopBackups() throws IOException {
+    assertThrows(BackupException.class, () -> probe(false, "x"));
+    store(false).put("deployments/d.json", TEXT);
+    assertThrows(BackupException.class, () -> probe(false, "one"));
+    probe(true, "one");
+
+    store(true, "one").put("deployments/d.json", TEXT);
+    assertThrows(BackupException.class, () -> probe(false));
+    assertThrows(BackupException.class, () -> probe(false, "two"));
+    probe(false, "two", "one");
   }
 
   @Test
