@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Asks a server with a heap of 128 MB for 64 items of 2.4 MB of JSON at the same moment. */
-@Tag("DDB-10")
+@Tag("NET-3")
 @Tag("slow")
 class ReadFloodIT {
   private static final int CLIENTS = 64;

@@ -67,7 +67,7 @@ final class SchemaUpgrades implements ServiceFactory<SchemaConsent> {
     refused.put(request, Deadline.after(VALIDITY));
     return Optional.of(
         ("This version must upgrade %s, which older versions cannot open. The database has not been"
-                + " changed. To confirm, back it up, stop the older servers, and run on this server:"
+                + " changed. To confirm, stop the older servers, back it up, and run on this server:"
                 + " backend:update %s --upgrade-schema (see docs/operating/upgrading.md).")
             .formatted(request.describe(), backend));
   }

@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Limits the bytes of large items that all backends of a server are reading at once (DDB-10). The
+ * Limits the bytes of large items that all backends of a server are reading at once (NET-3). The
  * memory budgets cover an item only once it has arrived, which is too late if a backend answers 64
  * reads in one reply. Thread-safe and never blocks.
  *

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which reads reach the backends of a server with a heap of 128 MB. */
-@Tag("DDB-10")
+@Tag("NET-3")
 class ReadQueueTest {
   private static final EntryKey KEY = new EntryKey(Bytes.utf8("p"), Bytes.EMPTY);
 
