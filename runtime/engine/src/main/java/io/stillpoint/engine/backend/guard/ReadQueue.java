@@ -112,7 +112,8 @@ public final class ReadQueue {
     read.bytes = Math.min(read.estimate.getAsLong(), capacity / 2);
     long limit = runningByTable.containsKey(read.source) ? capacity : 2 * capacity;
     boolean admitted =
-        runningBytes + read.bytes <= limit
+        read.bytes == 0
+            || runningBytes + read.bytes <= limit
             || !runningByInstance.containsKey(read.source.instance());
     if (admitted) {
       addRunning(read, 1);
