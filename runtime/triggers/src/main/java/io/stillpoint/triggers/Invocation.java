@@ -93,11 +93,13 @@ final class Invocation implements AutoCloseable {
   /** Blames the event for a dropped call only if the function has answered just before. */
   private Outcome probeAndPost(Countdown stale) {
     Outcome probe = post(Event.EMPTY, stale);
-    if (!(probe instanceof Outcome.Processed || probe instanceof Outcome.Failed)) {
+    if (probe instanceof Outcome.Dropped) {
       return probe;
     }
+    // A healthy function may refuse an empty event, so the real one follows even then.
+    boolean answered = probe instanceof Outcome.Processed || probe instanceof Outcome.Failed;
     Outcome result = post(event, stale);
-    return result instanceof Outcome.Dropped dropped
+    return answered && result instanceof Outcome.Dropped dropped
         ? new Outcome.Failed(0, dropped.reason())
         : result;
   }

@@ -154,6 +154,25 @@ class TriggerOptionsIT {
   }
 
   @Test
+  void recoversFromDroppedCallIfFunctionRefusesEmptyEvents() throws Exception {
+    AtomicInteger outage = new AtomicInteger(1);
+    String url =
+        function(
+            "picky",
+            keys -> {
+              if (outage.getAndDecrement() > 0) {
+                throw new IllegalStateException("closes the connection");
+              }
+              return keys.isEmpty() ? new Reply(404, "") : OK;
+            });
+    createTable("Refused");
+    String id = create("Picky", url, "--dead-letter-table=Refused");
+    put("Picky", "a", 0);
+
+    await("the record", () -> status(id).get("delivered").asInt() == 1);
+  }
+
+  @Test
   void waitsForCallOfDeletedTriggerWithoutTimingOut() throws Exception {
     CompletableFuture<Reply> reply = new CompletableFuture<>();
     String url = function("shared", keys -> reply.join());
