@@ -31,10 +31,6 @@ public final class StoreOwner {
   private static final MetadataCollection COLLECTION = MetadataCollection.STORE_OWNER;
   private static final String TOKEN = "token";
   private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(5);
-  private static final String FORKED =
-      "Backups and archives are waiting: the home instance was rolled back, or another copy"
-          + " of this deployment uses the backup store. After a rollback they resume within a"
-          + " minute. Run recover.";
 
   private final FeatureHost host;
   private final BackupStores stores;
@@ -93,7 +89,11 @@ public final class StoreOwner {
         throw e;
       }
       if (storedToken(store, last.deployment()).orElse(OwnerToken.NONE).term() > last.term()) {
-        throw new BackupException(FORKED, true, e);
+        // The new owner may be a server of this history. Only the metadata store can tell.
+        throw new BackupException(
+            "Cannot check who owns the backup store while the metadata store is unavailable.",
+            true,
+            e);
       }
       grantPermit(last.deployment(), last.term());
     }
@@ -188,7 +188,13 @@ public final class StoreOwner {
           "Backups and archives are waiting. " + isolated.reason(), true, null);
     }
     throw new BackupException(
-        access instanceof StoreAccess.Detached detached ? detached.problem() : FORKED, true, null);
+        access instanceof StoreAccess.Detached detached
+            ? detached.problem()
+            : "Backups and archives are waiting: the home instance was rolled back, or another copy"
+                + " of this deployment uses the backup store. After a rollback they resume within a"
+                + " minute. Run recover.",
+        true,
+        null);
   }
 
   private void replace(BackupStore store, Reading reading, long term) {
