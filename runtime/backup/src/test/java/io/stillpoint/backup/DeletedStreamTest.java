@@ -67,7 +67,8 @@ class DeletedStreamTest extends BackupFixture {
         "ResourceNotFound", server.client.fails("DescribeStream", "{'StreamArn':'" + first + "'}"));
     assertContains("ResourceNotFound", server.client.fails("ListStreams", NAME));
     server.engine.clock.advance(Duration.ofMinutes(10));
-    server.engine.clock.advanceUntil("the storage is reclaimed", () -> backend.tables().isEmpty());
+    server.engine.clock.advanceUntil(
+        "the storage is reclaimed", Duration.ofSeconds(1), () -> backend.tables().isEmpty());
     assertEquals(
         List.of(),
         server.engine.control.lifecycle().deletedStreams().list(TestEngine.ACCOUNT, null));

@@ -107,6 +107,7 @@ class DeletedTableRecoveryTest extends BackupFixture {
     server.engine.clock.advance(Duration.ofDays(3));
     server.engine.clock.advanceUntil(
         "the backup and the archive have expired",
+        Duration.ofSeconds(1),
         () ->
             !server.client.ok("ListBackups", SYSTEM).contains(arn)
                 && server.service.continuous().list().isEmpty());

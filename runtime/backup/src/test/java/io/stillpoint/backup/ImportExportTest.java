@@ -389,12 +389,16 @@ class ImportExportTest extends BackupFixture {
         () -> server.engine.jobs.unfinished(BackupQueue.NAME).isEmpty());
     server.engine.clock.advance(Duration.ofDays(89));
     server.engine.clock.advanceUntil(
-        "the backup's job is forgotten", () -> server.service.jobs().find(backup).isEmpty());
+        "the backup's job is forgotten",
+        Duration.ofSeconds(1),
+        () -> server.service.jobs().find(backup).isEmpty());
     assertContains(
         "'ItemCount':5", server.client.ok("DescribeExport", "{'ExportArn':'" + arn + "'}"));
     server.engine.clock.advance(Duration.ofDays(2));
     server.engine.clock.advanceUntil(
-        "the export is forgotten", () -> !server.client.ok("ListExports", "{}").contains(arn));
+        "the export is forgotten",
+        Duration.ofMinutes(1),
+        () -> !server.client.ok("ListExports", "{}").contains(arn));
   }
 
   @Test

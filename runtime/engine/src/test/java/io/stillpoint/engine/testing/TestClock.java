@@ -75,12 +75,20 @@ public final class TestClock extends EngineClock {
 
   /** Advances in small steps until a condition holds. */
   public void advanceUntil(String what, BooleanSupplier condition) {
+    advanceUntil(what, STEP, condition);
+  }
+
+  /**
+   * Advances in the given steps until a condition holds. Use this to wait for a task with a long
+   * interval: if it was running during an {@link #advance}, its whole interval still lies ahead.
+   */
+  public void advanceUntil(String what, Duration step, BooleanSupplier condition) {
     Waits.await(
         what,
         () -> {
           boolean holds = condition.getAsBoolean();
           if (!holds) {
-            advance(STEP);
+            advance(step);
           }
           return holds;
         });
