@@ -28,8 +28,8 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.fixtures.postgres.RestartableServer;
 import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.database.Database;
-import io.stillpoint.postgres.database.PrimaryMark;
 import io.stillpoint.postgres.database.Session;
+import io.stillpoint.postgres.database.TestDatabases;
 import io.stillpoint.support.concurrent.Stages;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -230,8 +230,7 @@ class OutageTest {
   @Test
   void staysAvailableWhenOnlyNewConnectionsFail() throws Exception {
     String name = TestServer.createDatabase();
-    try (Database database =
-        Database.open("test", TestAddresses.of(name), 2, null, new PrimaryMark(null, false))) {
+    try (Database database = TestDatabases.open(TestAddresses.of(name), 2)) {
       assertEquals(1, database.read(OutageTest::selectOne, defaultDeadline()));
       TestServer.execute("postgres", "ALTER DATABASE " + name + " ALLOW_CONNECTIONS false");
       TestServer.execute(

@@ -95,19 +95,9 @@ public final class Database implements AutoCloseable {
    * @param mark the record, outside the database, of the highest epoch issued. If it is null,
    *     tokens issued before a restore may remain valid.
    * @param primary the record, outside the database, by which a former primary is refused
+   * @param gate decides whether an older schema is migrated
    * @throws DatabaseException if the database is unreachable or unusable
    */
-  public static Database open(
-      String instance,
-      Address address,
-      int connections,
-      @Nullable EpochMark mark,
-      PrimaryMark primary)
-      throws DatabaseException {
-    return open(instance, address, connections, mark, primary, UpgradeGate.CLOSED);
-  }
-
-  /** Like the other {@code open}, and migrates an older schema if the gate allows that. */
   public static Database open(
       String instance,
       Address address,

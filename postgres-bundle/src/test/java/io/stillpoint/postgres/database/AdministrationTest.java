@@ -109,7 +109,7 @@ class AdministrationTest {
   }
 
   private static Database open() throws DatabaseException {
-    return Database.open("test", address(), 4, null, new PrimaryMark(null, false));
+    return TestDatabases.open(address(), 4);
   }
 
   private static boolean isTrue(Database database, String sql) {

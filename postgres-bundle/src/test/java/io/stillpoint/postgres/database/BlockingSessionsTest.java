@@ -74,7 +74,7 @@ class BlockingSessionsTest {
   }
 
   private static Database open(Address address) throws DatabaseException {
-    return Database.open("test", address, 1, null, new PrimaryMark(null, false));
+    return TestDatabases.open(address, 1);
   }
 
   private Connection begin(String sql) throws SQLException {

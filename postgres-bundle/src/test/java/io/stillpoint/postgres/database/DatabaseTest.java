@@ -41,7 +41,7 @@ class DatabaseTest {
   @BeforeEach
   void open() throws DatabaseException {
     name = TestServer.createDatabase();
-    database = Database.open("test", TestAddresses.of(name), 2, null, new PrimaryMark(null, false));
+    database = TestDatabases.open(TestAddresses.of(name), 2);
     database.write(
         session -> {
           session.execute("CREATE TABLE numbers (n integer PRIMARY KEY)");
@@ -289,12 +289,7 @@ class DatabaseTest {
         Connection operator = server.connect("postgres");
         Statement statement = operator.createStatement()) {
       try (Database replicated =
-          Database.open(
-              "test",
-              TestAddresses.of(server.port(), "postgres"),
-              2,
-              null,
-              new PrimaryMark(null, false))) {
+          TestDatabases.open(TestAddresses.of(server.port(), "postgres"), 2)) {
         statement.execute("CREATE TABLE stillpoint.numbers (n integer PRIMARY KEY)");
         statement.execute("ALTER SYSTEM SET synchronous_standby_names = 'nobody'");
         statement.execute("SELECT pg_reload_conf()");
@@ -329,13 +324,7 @@ class DatabaseTest {
   @Tag("RT-4")
   void releasesConnectionWhenRollbackHangs() throws Exception {
     try (FaultProxy proxy = new FaultProxy();
-        Database proxied =
-            Database.open(
-                "test",
-                TestAddresses.of(proxy.port(), name),
-                1,
-                null,
-                new PrimaryMark(null, false))) {
+        Database proxied = TestDatabases.open(TestAddresses.of(proxy.port(), name), 1)) {
       PinnedConnection held = proxied.pin(defaultDeadline());
       held.session().begin();
       assertEquals(1, queryInt(held.session(), "SELECT 1"));

@@ -272,7 +272,7 @@ class FailoverTest {
             "",
             SessionLease.DEFAULT);
     lastMark = new PrimaryMark(new Note.InFile(folder.resolve(server)), true);
-    return Database.open("test", address, 4, null, lastMark);
+    return Database.open("test", address, 4, null, lastMark, TestDatabases.NO_UPGRADE);
   }
 
   private void assertRefused(String id, String reason, String server, int... ports) {

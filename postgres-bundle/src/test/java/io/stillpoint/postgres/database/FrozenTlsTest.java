@@ -52,8 +52,7 @@ class FrozenTlsTest {
               base.schema(),
               "require",
               "");
-      try (Database database =
-          Database.open("test", address, 1, null, new PrimaryMark(null, false))) {
+      try (Database database = TestDatabases.open(address, 1)) {
         try {
           Throwable failure =
               CompletableFuture.runAsync(() -> send(database, 32 << 20, 3), threads)

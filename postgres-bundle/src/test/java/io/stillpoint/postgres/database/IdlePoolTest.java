@@ -27,9 +27,7 @@ class IdlePoolTest {
   void closesUnusedConnections() throws Exception {
     String name = TestServer.createDatabase();
     Deadline deadline = Deadline.after(Duration.ofSeconds(90));
-    try (Database database =
-            Database.open(
-                "test", TestAddresses.of(name), POOL_SIZE, null, new PrimaryMark(null, false));
+    try (Database database = TestDatabases.open(TestAddresses.of(name), POOL_SIZE);
         Connection observer = TestServer.connect("postgres")) {
       List<PinnedConnection> borrowed =
           Stream.generate(() -> database.pin(deadline)).limit(POOL_SIZE).toList();

@@ -40,9 +40,7 @@ class MigrationsTest {
   }
 
   private DatabaseException openFailure(Address address) {
-    return assertThrows(
-        DatabaseException.class,
-        () -> Database.open("test", address, 2, null, new PrimaryMark(null, false)).close());
+    return assertThrows(DatabaseException.class, () -> TestDatabases.open(address, 2).close());
   }
 
   private static Address with(Address address, String database, String user, String schema) {
@@ -76,9 +74,7 @@ class MigrationsTest {
         opened.add(
             pool.submit(
                 () -> {
-                  Database.open(
-                          "test", TestAddresses.of(name), 2, null, new PrimaryMark(null, false))
-                      .close();
+                  TestDatabases.open(TestAddresses.of(name), 2).close();
                   return null;
                 }));
       }
@@ -94,10 +90,8 @@ class MigrationsTest {
   @Test
   void supportsSeveralInstancesInSeparateSchemas() throws Exception {
     Address address = TestAddresses.of(name);
-    Database.open("one", address, 2, null, new PrimaryMark(null, false)).close();
-    Database.open(
-            "two", with(address, name, "postgres", "other"), 2, null, new PrimaryMark(null, false))
-        .close();
+    TestDatabases.open(address, 2).close();
+    TestDatabases.open(with(address, name, "postgres", "other"), 2).close();
     assertEquals(Migrations.latestVersion(), version("other"));
   }
 
@@ -111,13 +105,13 @@ class MigrationsTest {
       connection.setSchema("stillpoint");
       Address address = TestAddresses.of(name);
       List<Migration> both = List.of(create, change);
-      Migrations.apply(connection, address, List.of(create), UpgradeGate.CLOSED);
+      Migrations.apply(connection, address, List.of(create), TestDatabases.NO_UPGRADE);
       assertThrows(
           DatabaseException.class,
-          () -> Migrations.apply(connection, address, both, UpgradeGate.CLOSED));
+          () -> Migrations.apply(connection, address, both, TestDatabases.NO_UPGRADE));
       assertEquals(10, version("stillpoint"));
       Migrations.apply(connection, address, both, (stored, target) -> Optional.empty());
-      Migrations.apply(connection, address, both, UpgradeGate.CLOSED);
+      Migrations.apply(connection, address, both, TestDatabases.NO_UPGRADE);
       assertEquals("2", Sql.queryText(connection, "SELECT n FROM a"));
     }
     assertEquals(11, version("stillpoint"));
@@ -129,14 +123,14 @@ class MigrationsTest {
     List<Migration> both = List.of(new Migration(10, List.of()), new Migration(11, List.of()));
     try (Connection connection = TestServer.connect(name)) {
       connection.setSchema("stillpoint");
-      Migrations.apply(connection, TestAddresses.of(name), both, UpgradeGate.CLOSED);
+      Migrations.apply(connection, TestAddresses.of(name), both, TestDatabases.NO_UPGRADE);
     }
     assertEquals(11, version("stillpoint"));
   }
 
   @Test
   void rejectsNewerSchemaVersion() throws Exception {
-    Database.open("test", TestAddresses.of(name), 2, null, new PrimaryMark(null, false)).close();
+    TestDatabases.open(TestAddresses.of(name), 2).close();
     TestServer.execute(
         name,
         "INSERT INTO stillpoint.migrations VALUES ("

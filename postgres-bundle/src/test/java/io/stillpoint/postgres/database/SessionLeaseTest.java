@@ -235,7 +235,7 @@ class SessionLeaseTest {
   }
 
   private static Database open(Address address) throws DatabaseException {
-    return Database.open("test", address, 2, null, new PrimaryMark(null, false));
+    return TestDatabases.open(address, 2);
   }
 
   /** Counts the advisory locks that the test has taken. */
