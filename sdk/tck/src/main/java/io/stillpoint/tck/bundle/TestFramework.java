@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.StringJoiner;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -43,6 +44,20 @@ public final class TestFramework {
 
   private final Framework framework;
   private @Nullable Bundle backend;
+
+  /** What an instance says of itself. A faulty backend may give any text as its status. */
+  private record Report(String status, String reason) {
+    static Report of(ServiceReference<?> storage) {
+      return new Report(
+          Objects.toString(
+              storage.getProperty(BackendProperties.STATUS), InstanceStatus.SERVING.name()),
+          Objects.toString(storage.getProperty(BackendProperties.STATUS_REASON), ""));
+    }
+
+    boolean is(InstanceStatus expected) {
+      return status.equals(expected.name());
+    }
+  }
 
   TestFramework(Path folder) throws IOException {
     framework =
@@ -133,27 +148,15 @@ public final class TestFramework {
    * @return the reason that an operator would see; empty if there is none
    */
   public String awaitStatus(InstanceStatus expected) throws InterruptedException {
-    Deadline deadline = Deadline.after(Contracts.timeLimit(TIMEOUT));
-    String observed = "no StorageEngine service; check the pid in bnd.bnd";
-    while (!deadline.hasPassed()) {
-      ServiceReference<?> storage = context().getServiceReference(StorageEngine.class);
-      if (storage != null) {
-        String status =
-            Objects.toString(
-                storage.getProperty(BackendProperties.STATUS), InstanceStatus.SERVING.name());
-        String reason = Objects.toString(storage.getProperty(BackendProperties.STATUS_REASON), "");
-        if (status.equals(expected.name())) {
-          return reason;
-        }
-        observed = status + " " + reason;
-      }
-      Thread.sleep(POLL_INTERVAL_MILLIS);
+    Optional<Report> last = awaitReport(report -> report.is(expected));
+    if (last.isPresent() && last.get().is(expected)) {
+      return last.get().reason();
     }
     // Not while waiting: a component that Felix is asked to describe while it receives its
     // configuration can keep the earlier, empty one.
     requireNoFailedComponent();
     throw ContractAssertions.violation(
-        "VEND-1/status", "the instance becomes " + expected, observed, null);
+        "VEND-1/status", "the instance becomes " + expected, describe(last), null);
   }
 
   /** Configures the instance, and requires that it asks to upgrade its schema and then waits. */
@@ -162,25 +165,36 @@ public final class TestFramework {
     SchemaConsent consent = (location, stored, target) -> Optional.of(refusal);
     context().registerService(SchemaConsent.class, consent, null);
     configure(settings);
-    Deadline deadline = Deadline.after(Contracts.timeLimit(TIMEOUT));
-    String observed = "no StorageEngine service";
-    while (!deadline.hasPassed() && !observed.startsWith(InstanceStatus.SERVING.name())) {
-      Thread.sleep(POLL_INTERVAL_MILLIS);
-      if (service(StorageEngine.class) != null) {
-        observed =
-            Objects.toString(property(BackendProperties.STATUS), InstanceStatus.SERVING.name())
-                + " "
-                + Objects.toString(property(BackendProperties.STATUS_REASON), "");
-      }
-      if (observed.startsWith(InstanceStatus.CONNECTING.name()) && observed.contains(refusal)) {
-        return;
-      }
-    }
-    throw ContractAssertions.violation(
+    Predicate<Report> waits =
+        report -> report.is(InstanceStatus.CONNECTING) && report.reason().contains(refusal);
+    Optional<Report> last = awaitReport(waits.or(report -> report.is(InstanceStatus.SERVING)));
+    ContractAssertions.require(
         "VEND-2/consent",
         "the instance is CONNECTING, with the refusal as its reason",
-        observed,
-        null);
+        last.filter(waits).isPresent(),
+        () -> describe(last));
+  }
+
+  /** Returns the first report that matches, or else the last one within the time limit. */
+  private Optional<Report> awaitReport(Predicate<Report> awaited) throws InterruptedException {
+    Deadline deadline = Deadline.after(Contracts.timeLimit(TIMEOUT));
+    Optional<Report> last = Optional.empty();
+    while (!deadline.hasPassed()) {
+      ServiceReference<?> storage = context().getServiceReference(StorageEngine.class);
+      if (storage != null) {
+        last = Optional.of(Report.of(storage));
+        if (awaited.test(last.get())) {
+          break;
+        }
+      }
+      Thread.sleep(POLL_INTERVAL_MILLIS);
+    }
+    return last;
+  }
+
+  private static String describe(Optional<Report> last) {
+    return last.map(report -> report.status() + " " + report.reason())
+        .orElse("no StorageEngine service; check the pid in bnd.bnd");
   }
 
   <S> S requireService(Class<S> type) {
