@@ -131,6 +131,6 @@ final class ChangeRunner {
 
   static AdminException interrupted() {
     Thread.currentThread().interrupt();
-    return new AdminException("Interrupted: the server is being stopped.");
+    return new AdminException("Interrupted: the shell disconnected or the server is stopping.");
   }
 }
