@@ -2,11 +2,11 @@ package io.stillpoint.system.kill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stillpoint.system.interop.Programs;
 import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -41,13 +41,9 @@ record Build(Path root, Path distribution) {
   /** Unpacks a release's {@code .tar.gz} into a folder. */
   static Build unpack(Path archive, Path folder) throws Exception {
     Files.createDirectories(folder);
-    Process tar =
+    Programs.run(
         new ProcessBuilder(
-                "tar", "-xzf", archive.toString(), "--strip-components=1", "-C", folder.toString())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(tar.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, tar.waitFor(), output);
+            "tar", "-xzf", archive.toString(), "--strip-components=1", "-C", folder.toString()));
     return new Build(folder, folder);
   }
 
