@@ -233,10 +233,12 @@ class OutageTest {
     try (Database database = TestDatabases.open(TestAddresses.of(name), 2)) {
       assertEquals(1, database.read(OutageTest::selectOne, defaultDeadline()));
       TestServer.execute("postgres", "ALTER DATABASE " + name + " ALLOW_CONNECTIONS false");
+      // Ends the session that holds the membership lock.
       TestServer.execute(
           "postgres",
           "SELECT pg_terminate_backend(l.pid, 20000) FROM pg_locks l JOIN pg_database d"
-              + " ON d.oid = l.database WHERE l.locktype = 'advisory' AND d.datname = '"
+              + " ON d.oid = l.database WHERE l.locktype = 'advisory'"
+              + " AND l.classid = x'53745045'::int AND d.datname = '"
               + name
               + "'");
       assertNull(database.checkOutage(), "a pooled connection still works");

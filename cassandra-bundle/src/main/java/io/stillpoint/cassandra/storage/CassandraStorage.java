@@ -32,6 +32,7 @@ import io.stillpoint.cassandra.catalog.TableRecord;
 import io.stillpoint.cassandra.commit.CommitProtocol;
 import io.stillpoint.cassandra.cql.CqlErrors;
 import io.stillpoint.cassandra.cql.Database;
+import io.stillpoint.cassandra.layout.Schema;
 import io.stillpoint.support.concurrent.BlockingCalls;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.support.drop.DropPoller;
@@ -125,6 +126,8 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
     try {
       protocol.heartbeat(Deadline.after(POLL_TIMEOUT));
       alive = true;
+      // A newer server may have upgraded the keyspace.
+      Schema.requireReadable(database, Deadline.after(POLL_TIMEOUT));
       protocol.recover(Deadline.after(POLL_TIMEOUT));
       lanes.use(protocol.rank(), Deadline.after(POLL_TIMEOUT));
     } catch (TransientException e) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
@@ -18,10 +19,14 @@ import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.cassandra.CassandraInstance;
 import io.stillpoint.cassandra.CassandraInstances;
+import io.stillpoint.cassandra.cql.Interceptor;
 import io.stillpoint.fixtures.cassandra.CassandraTestServer;
 import io.stillpoint.support.concurrent.Stages;
+import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.tck.harness.ContractTest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -189,6 +194,31 @@ abstract class KeyspaceCases extends ContractTest {
   @Tag("RT-12")
   void refusesNewerKeyspaceUnchanged() {
     assertRefusesUnchanged("Stillpoint format 99", "has format 99");
+  }
+
+  @Test
+  @Tag("RT-14")
+  void stopsServingKeyspaceThatGetsNewerFormat() throws Exception {
+    CassandraUnderTest other = new CassandraUnderTest(CassandraTestServer.newKeyspace());
+    CassandraInstance running = CassandraInstances.open(other.settings(), Interceptor.NONE);
+    try {
+      other.query("ALTER TABLE KS.catalog WITH comment = 'Stillpoint format 99'");
+      assertTrue(
+          Wait.until(
+              Deadline.after(TIMEOUT),
+              Duration.ofMillis(100),
+              () -> {
+                try {
+                  running.storage().describe(TableId.random(), Deadline.after(TIMEOUT));
+                  return false;
+                } catch (TransientException e) {
+                  return e.getMessage().contains("has format 99");
+                }
+              }));
+    } finally {
+      running.close();
+      CassandraTestServer.releaseKeyspace(other.keyspace());
+    }
   }
 
   private static void assertRefusesUnchanged(String comment, String reason) {

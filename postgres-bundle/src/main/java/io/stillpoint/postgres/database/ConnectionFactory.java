@@ -142,15 +142,25 @@ final class ConnectionFactory implements DataSource {
   /**
    * Opens a connection for the pool.
    *
-   * @throws SQLException with SQLSTATE class 08 if the driver has reached a standby, or any other
-   *     database than the one that this server has joined
+   * @throws SQLException with SQLSTATE class 08 if the driver has reached a standby, any other
+   *     database than the one that this server has joined, or another version of the schema
    */
   @Override
   public Connection getConnection() throws SQLException {
-    Connection connection = connect(address.lease().settings() + "; " + POOLED_IDLE_TIMEOUT);
+    Connection connection =
+        connect(
+            String.join(
+                "; ",
+                address.lease().settings(),
+                POOLED_IDLE_TIMEOUT,
+                Migrations.preventUpgrades(address)));
     try {
       addToPool(connection.unwrap(PgConnection.class), DatabaseIdentity.of(connection, address));
+      Migrations.requireLatest(connection, address);
       return clearNetworkTimeout(connection);
+    } catch (DatabaseException e) {
+      connection.close();
+      throw new SQLException(e.getMessage(), SqlErrors.CONNECTION_FAILURE, e);
     } catch (SQLException e) {
       connection.close();
       throw e;

@@ -263,7 +263,7 @@ public final class MembershipLock implements AutoCloseable {
         factory.restrictPool(null);
       }
       watch.prepareToCommit(candidate);
-      statement.execute("SET lock_timeout = 3000");
+      statement.execute("SET lock_timeout = 3000; " + Migrations.preventUpgrades(address));
       OwnerRole.requireAccess(candidate, address);
       lockedRelation = lockRelation(candidate);
       requireReadable(candidate);
@@ -287,20 +287,10 @@ public final class MembershipLock implements AutoCloseable {
     }
   }
 
-  /** Keeps this server from a dump in another format that was restored while it was running. */
+  /** Ends the pooled sessions too if the schema has another version, as after a restore. */
   private void requireReadable(Connection candidate) throws SQLException, DatabaseException {
     try {
-      int version = Migrations.readableVersion(candidate, address);
-      if (version == Migrations.NO_VERSION) {
-        throw new DatabaseException(
-            "The "
-                + address.location()
-                + " has no format number, as during a restore. The instance reconnects automatically.",
-            true,
-            null);
-      } else if (version < Migrations.latestVersion()) {
-        throw new OutdatedSchemaException(address, version);
-      }
+      Migrations.requireLatest(candidate, address);
     } catch (DatabaseException e) {
       factory.restrictPool(null);
       throw e;

@@ -32,6 +32,12 @@ final class Migrations {
   private static final int LOCK_CLASS = 0x5374506D;
 
   /**
+   * Likewise for the lock that each session of a serving instance shares, and that an upgrade needs
+   * exclusively. Later releases find this one's sessions by it, so it must never change.
+   */
+  private static final int USAGE_LOCK_CLASS = 0x53745055;
+
+  /**
    * Writes one row for each element of its arrays, and returns the write IDs of those that it has
    * applied. Each statement in it takes a new snapshot, so the fence is read after the lock. The
    * arrays from p to v are the columns of a relation, and x has the expected write IDs.
@@ -133,7 +139,7 @@ final class Migrations {
    * Upgrades the schema to {@link #latestVersion}, creating it if necessary.
    *
    * @throws DatabaseException if the schema has an unsupported version or belongs to another
-   *     application, or if the gate refuses its upgrade
+   *     application, or if it needs an upgrade and is in use or the gate refuses
    */
   static void apply(Connection connection, Address address, UpgradeGate gate)
       throws SQLException, DatabaseException {
@@ -176,8 +182,11 @@ final class Migrations {
         initializeSchema(connection, statement, address);
         int current = readableVersion(connection, address, migrations);
         if (current < migration.version()) {
-          if (!begun && current != NO_VERSION) {
-            requireConsent(gate, current, target);
+          if (current != NO_VERSION) {
+            requireUnused(connection, address, current, target);
+            if (!begun) {
+              requireConsent(gate, current, target);
+            }
           }
           begun = true;
           for (String sql : migration.statements()) {
@@ -192,6 +201,49 @@ final class Migrations {
       } finally {
         connection.setAutoCommit(true);
       }
+    }
+  }
+
+  /**
+   * Returns the statement that prevents upgrades until its session ends. The session must then call
+   * {@link #requireLatest}, because an upgrade may have come first.
+   */
+  static String preventUpgrades(Address address) {
+    return "SELECT pg_advisory_lock_shared" + usageLock(address);
+  }
+
+  private static String usageLock(Address address) {
+    return "(" + USAGE_LOCK_CLASS + ", hashtext('" + address.schema() + "'))";
+  }
+
+  /** Does not wait for the lock, because the older servers' new sessions would queue behind it. */
+  private static void requireUnused(Connection connection, Address address, int stored, int target)
+      throws SQLException, DatabaseException {
+    String tryLock = "SELECT pg_try_advisory_xact_lock" + usageLock(address) + "::text";
+    if (!Boolean.parseBoolean(Sql.queryText(connection, tryLock))) {
+      throw new DatabaseException(
+          ("This version must upgrade %s from schema version %s to %s, but older servers still use"
+                  + " it. Stop them; backend:list then says how to confirm the upgrade"
+                  + " (see docs/operating/upgrading.md).")
+              .formatted(address.location(), stored, target),
+          true,
+          null);
+    }
+  }
+
+  /** Keeps a running server from a schema that was upgraded, or restored in another version. */
+  static void requireLatest(Connection connection, Address address)
+      throws SQLException, DatabaseException {
+    int version = readableVersion(connection, address);
+    if (version == NO_VERSION) {
+      throw new DatabaseException(
+          "The "
+              + address.location()
+              + " has no format number, as during a restore. The instance reconnects automatically.",
+          true,
+          null);
+    } else if (version < latestVersion()) {
+      throw new OutdatedSchemaException(address, version);
     }
   }
 

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.TestAddresses;
+import io.stillpoint.postgres.TestTimeouts;
 import io.stillpoint.postgres.database.Migrations.Migration;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -126,6 +129,58 @@ class MigrationsTest {
       Migrations.apply(connection, TestAddresses.of(name), both, TestDatabases.NO_UPGRADE);
     }
     assertEquals(11, version("stillpoint"));
+  }
+
+  /** A paused server loses its membership long before its pooled sessions end. */
+  @Test
+  @Tag("RT-14")
+  void refusesConfirmedUpgradeWhileOlderServerHasAnySession() throws Exception {
+    int current = Migrations.latestVersion();
+    try (Database older = TestDatabases.open(TestAddresses.of(name), 1)) {
+      write(older);
+      TestServer.execute(
+          name, "SELECT pg_terminate_backend(pid, 20000)" + MembershipLock.FROM_LOCKS);
+
+      DatabaseException refusal = assertThrows(DatabaseException.class, this::upgrade);
+
+      assertTrue(refusal.isUnavailable());
+      assertTrue(refusal.getMessage().contains("older servers still use"), refusal.getMessage());
+      assertEquals(current, version("stillpoint"));
+      write(older);
+    }
+  }
+
+  /** The older server runs no health check here, so only its pool can notice the new schema. */
+  @Test
+  @Tag("RT-12")
+  @Tag("RT-14")
+  void serverThatWasCutOffCannotWriteToAnotherSchemaVersion() throws Exception {
+    try (Database older = TestDatabases.open(TestAddresses.of(name), 1)) {
+      write(older);
+      TestServer.execute(
+          name,
+          "SELECT pg_terminate_backend(pid, 20000) FROM pg_stat_activity"
+              + " WHERE datname = current_database() AND pid <> pg_backend_pid()");
+      upgrade();
+
+      assertThrows(TransientException.class, () -> write(older));
+    }
+  }
+
+  private void upgrade() throws SQLException, DatabaseException {
+    int current = Migrations.latestVersion();
+    List<Migration> next =
+        List.of(new Migration(current, List.of()), new Migration(current + 1, List.of()));
+    try (Connection connection = TestServer.connect(name)) {
+      connection.setSchema("stillpoint");
+      Migrations.apply(
+          connection, TestAddresses.of(name), next, (stored, target) -> Optional.empty());
+    }
+  }
+
+  private static void write(Database database) {
+    database.writeVoid(
+        session -> session.execute("DELETE FROM pending"), Deadline.after(TestTimeouts.standard()));
   }
 
   @Test

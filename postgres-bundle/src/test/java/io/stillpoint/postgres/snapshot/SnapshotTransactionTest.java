@@ -83,7 +83,8 @@ class SnapshotTransactionTest {
 
   /**
    * Returns the locks of idle transactions as "relation mode" or "type mode". This excludes
-   * autovacuum and connections that the pool is opening.
+   * autovacuum, connections that the pool is opening, and every session's lock against schema
+   * upgrades.
    */
   private Set<String> locks() throws SQLException {
     Set<String> locks = new HashSet<>();
@@ -93,7 +94,7 @@ class SnapshotTransactionTest {
                 "SELECT coalesce(c.relname, l.locktype) || ' ' || l.mode FROM pg_locks l"
                     + " LEFT JOIN pg_class c ON c.oid = l.relation"
                     + " JOIN pg_stat_activity a USING (pid)"
-                    + " WHERE a.datname = current_database()"
+                    + " WHERE a.datname = current_database() AND l.objsubid IS DISTINCT FROM 2"
                     + " AND (a.state = 'idle in transaction' OR a.query = '/* renew the lease */' AND a.backend_xmin IS NOT NULL)");
         ResultSet rows = select.executeQuery()) {
       while (rows.next()) {

@@ -61,6 +61,7 @@ class SchemaUpgradeIT {
 
     old.start();
     assertServes(old);
+    upgraded.awaitOutput("backend:list", "older servers still use");
     old.stop();
     assertFalse(isUpgraded(home));
 

@@ -121,7 +121,9 @@ final class FilePlugins implements DeployWatcher.Deployer {
             throw new RejectedJarException(
                 keep.jar().title()
                     + " is already installed with identical content."
-                    + (consent.schemaUpgrade() ? " No database waits for a schema upgrade." : ""));
+                    + (consent.schemaUpgrade()
+                        ? " No database waits for a confirmation; see backend:list."
+                        : ""));
           }
           try {
             return plugins.applyOnProbation(plan);
