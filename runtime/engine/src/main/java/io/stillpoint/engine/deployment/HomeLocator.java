@@ -1,7 +1,9 @@
 package io.stillpoint.engine.deployment;
 
 import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
@@ -15,7 +17,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,9 @@ public final class HomeLocator {
   /** Longer than the time between heartbeats, and shorter than a database's default lease. */
   private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
+  /** Longer than most calls' timeouts. After a shorter pause, a server cannot yet be dismissed. */
+  private static final Duration MAX_CALL = Duration.ofSeconds(6);
+
   private static final Duration ADOPTION_TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_HOPS = 16;
 
@@ -47,7 +51,7 @@ public final class HomeLocator {
   private final KnownDatabases databases;
 
   /** Each lease holds the read lock. Whatever changes a marker holds the write lock. */
-  private final ReadWriteLock lock = new ReentrantReadWriteLock();
+  private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
 
   /** Whether the store may have a marker, so that it must be located before its next use. */
   private volatile boolean inDoubt;
@@ -90,8 +94,12 @@ public final class HomeLocator {
     }
   }
 
-  /** Leases the store to the calling thread, which must also close the lease. */
+  /**
+   * Leases the store to the calling thread, which must also close the lease. Closing throws {@link
+   * OutcomeUnknownException} if another server may have moved the store meanwhile.
+   */
   Lease<CoordinationStore> lease() {
+    Countdown pause = backends.clock().after(MAX_CALL);
     lookForMarkerAfterPause();
     if (inDoubt) {
       leaseVerified().close();
@@ -103,25 +111,59 @@ public final class HomeLocator {
         throw moving();
       }
       adoptNewHome();
-      return leaseVerified().onClose(lock.readLock()::unlock);
+      return leaseVerified().onClose(() -> release(pause));
     } catch (RuntimeException e) {
       lock.readLock().unlock();
       throw e;
     }
   }
 
+  private void release(Countdown pause) {
+    try {
+      // The holder of the write lock has written any marker itself.
+      if (mayHaveMissedMove(pause) && !lock.isWriteLockedByCurrentThread()) {
+        requireUnmoved();
+      }
+    } finally {
+      lock.readLock().unlock();
+    }
+  }
+
+  /** A write may have come before or after the move's copy, and a read may be outdated. */
+  private void requireUnmoved() {
+    try {
+      if (lookForMarker()) {
+        throw moving();
+      }
+    } catch (StorageException | ServiceException e) {
+      throw new OutcomeUnknownException(
+          "Cannot confirm a slow call to the metadata store: " + Throwables.message(e), e);
+    }
+  }
+
+  private void lookForMarkerAfterPause() {
+    Countdown next = backends.clock().after(MAX_PAUSE);
+    if (!inDoubt && mayHaveMissedMove(nextLeaseDue)) {
+      lookForMarker();
+    }
+    nextLeaseDue = next;
+  }
+
   /**
    * A database stops counting a paused server, so another one can move the store meanwhile. The
    * backend then reconnects without reporting an outage.
    */
-  private void lookForMarkerAfterPause() {
-    Countdown next = backends.clock().after(MAX_PAUSE);
-    if (verifies && !inDoubt && nextLeaseDue.hasPassed() && backends.isShared(home.get())) {
-      try (Lease<CoordinationStore> store = leaseVerified()) {
-        MoveMarker.read(store.service(), Deadline.after(WAIT)).ifPresent(marker -> doubt());
-      }
+  private boolean mayHaveMissedMove(Countdown pause) {
+    return verifies && pause.hasPassed() && backends.isShared(home.get());
+  }
+
+  /** Returns whether the store has a marker, which the next lease then follows. */
+  private boolean lookForMarker() {
+    try (Lease<CoordinationStore> store = leaseVerified()) {
+      Optional<MoveMarker> marker = MoveMarker.read(store.service(), Deadline.after(WAIT));
+      marker.ifPresent(found -> doubt());
+      return marker.isPresent();
     }
-    nextLeaseDue = next;
   }
 
   /** Follows a change of {@code home=} on a running server, which has no data yet. */
