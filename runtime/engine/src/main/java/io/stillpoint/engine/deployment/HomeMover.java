@@ -47,12 +47,12 @@ public record HomeMover(
       "Server %s has not shut down. If it is only paused, its changes to the former home would be"
           + " lost. Stop it or, if its process has ended, run server:dismiss %s.";
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
-  private static final Duration COPY_TIMEOUT = Duration.ofMinutes(5);
+
+  /** Limits the copy, which is one call to each backend and so reports no progress. */
+  public static final Duration COPY_TIMEOUT = Duration.ofMinutes(5);
 
   /** Allows for the copies that both backends' drivers make, and for the requests that continue. */
   private static final int HEAP_PER_JAR_BYTE = 8;
-
-  private static final int JAR_PARTS_PER_PAGE = 8;
 
   /** The durable steps of a move. */
   public enum Step {
@@ -79,7 +79,7 @@ public record HomeMover(
     try (Lease<CoordinationStore> from = metadata.lease();
         Lease<CoordinationStore> to = backends.leaseCoordination(target)) {
       if (!metadata.isHome(target)) {
-        requireRoomForJars(from.service());
+        requireRoomForJars();
         requireUnused(to.service(), target);
         // Whatever happens from here on, the markers decide where the store is.
         homeLocator.doubt();
@@ -136,18 +136,10 @@ public record HomeMover(
   }
 
   /** A move holds the whole store in memory. Only the plugins' jars can make that store large. */
-  private void requireRoomForJars(CoordinationStore store) {
-    Deadline deadline = Deadline.after(COPY_TIMEOUT);
-    long needed = 0;
-    String after = "";
-    List<VersionedRow> page;
-    do {
-      page = Rows.of(store).list(MetadataCollection.JAR_PARTS, after, JAR_PARTS_PER_PAGE, deadline);
-      for (VersionedRow part : page) {
-        needed += (long) HEAP_PER_JAR_BYTE * part.value().length();
-        after = part.key();
-      }
-    } while (!page.isEmpty());
+  private void requireRoomForJars() {
+    List<Long> sizes =
+        metadata.list(MetadataCollection.JARS, "", row -> Long.valueOf(row.value().utf8()));
+    long needed = HEAP_PER_JAR_BYTE * sizes.stream().mapToLong(Long::longValue).sum();
     if (needed > heapBytes) {
       throw ServiceException.validation(
           "Moving the plugins' jars needs a heap of more than %s MiB. Restart the server with a larger -Xmx in STILLPOINT_JAVA_OPTS."

@@ -31,6 +31,7 @@ public final class LocalJob {
   private long bytes;
   private Problem problem = Problem.NONE;
   private boolean cancelRequested;
+  private Duration expectedSilence = Duration.ZERO;
   private String cancelAdvice = "Jobs of its kind cannot be canceled.";
 
   /** The clock's nanoseconds when the job last advanced or ended. */
@@ -92,6 +93,11 @@ public final class LocalJob {
     changedNanos = clock.nanoTime();
   }
 
+  /** Declares that the job can work for so long without a report, which is then no stall. */
+  public synchronized void expectSilence(Duration duration) {
+    expectedSilence = duration;
+  }
+
   /** Returns whether an operator has asked the job to stop. */
   public synchronized boolean isCanceled() {
     return cancelRequested;
@@ -142,7 +148,7 @@ public final class LocalJob {
 
   synchronized JobSummary summarize() {
     Duration idle = stage.isFinished() ? Duration.ZERO : sinceLastChange();
-    boolean stalled = JobMonitor.isStall(idle);
+    boolean stalled = JobMonitor.isStall(idle.minus(expectedSilence));
     return new JobSummary(
         id,
         subject.kind(),

@@ -29,7 +29,10 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(service = JarRepository.class)
 public final class JarRepository {
-  /** Has one small row for each jar, because listing the parts would read them all. */
+  /**
+   * Has the size of each jar in bytes, as decimal text, because listing the parts would read them
+   * all.
+   */
   private static final MetadataCollection JARS = MetadataCollection.JARS;
 
   private static final MetadataCollection PARTS = MetadataCollection.JAR_PARTS;
@@ -65,7 +68,7 @@ public final class JarRepository {
       return;
     }
     boolean isNew = metadata.get(JARS, digest).isEmpty();
-    metadata.put(JARS, digest, Bytes.utf8(digest));
+    metadata.put(JARS, digest, Bytes.utf8(Long.toString(localSize(digest))));
     try (InputStream in = requireLocal().open(digest)) {
       int part = 0;
       byte[] bytes;
@@ -76,6 +79,14 @@ public final class JarRepository {
           metadata.put(PARTS, key, Bytes.wrap(bytes));
         }
       } while (bytes.length == PART_BYTES);
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  private long localSize(String digest) {
+    try (InputStream in = requireLocal().open(digest)) {
+      return in.transferTo(OutputStream.nullOutputStream());
     } catch (IOException e) {
       throw failure(e);
     }

@@ -246,6 +246,7 @@ public final class ServerAdmin implements Servers {
           subject,
           List.of(),
           job -> {
+            job.expectSilence(HomeMover.COPY_TIMEOUT);
             mover.moveTo(instance);
             return instance;
           });

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.StoreTransfer;
+import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.catalog.TableRegistration;
@@ -119,9 +120,8 @@ class HomeMoveTest {
   @Test
   void refusesJarsThatCouldExhaustTheHeap() {
     SwapServer server = startWithTable();
-    for (int part = 0; part < 9; part++) {
-      server.deployment.metadata.put(
-          MetadataCollection.JAR_PARTS, "jar/" + part, Bytes.wrap(new byte[256 << 10]));
+    for (String digest : List.of("first", "second")) {
+      server.deployment.metadata.put(MetadataCollection.JARS, digest, Bytes.utf8("1200000"));
     }
 
     assertRefused("a heap of more than 18 MiB", server, "right", step -> {});
@@ -212,6 +212,32 @@ class HomeMoveTest {
       // Another of its threads is following the move.
       assertEquals(503, e.type().status());
     }
+  }
+
+  @Test
+  @Tag("HA-1")
+  void callThatWasPausedThroughoutMoveDoesNotSucceed() {
+    SwapServer server = startWithTable();
+    SwapServer paused = start("b", "local").awaitServing();
+
+    assertThrows(
+        OutcomeUnknownException.class,
+        () ->
+            paused.deployment.metadata.call(
+                (store, deadline) -> {
+                  move(server, "right", step -> {});
+                  paused.clock.advance(Duration.ofSeconds(7));
+                  return store.keyValues().create("probe", "late", Bytes.EMPTY, deadline());
+                }));
+
+    assertHome("right", paused);
+  }
+
+  @Test
+  void slowMoveSucceeds() {
+    SwapServer server = startWithTable();
+    move(server, "right", step -> server.clock.advance(Duration.ofSeconds(3)));
+    assertHome("right", server);
   }
 
   /** The database no longer counts the server, which may be paused in the middle of a call. */
