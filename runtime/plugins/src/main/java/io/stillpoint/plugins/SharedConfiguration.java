@@ -62,7 +62,8 @@ public interface SharedConfiguration {
 
   /**
    * Writes the instance to which the metadata store has moved into this server's files. Returns the
-   * job that takes it out of the deployment, if it was declared. Idempotent.
+   * job that takes it out of the deployment, if it was declared. A former home that {@code
+   * --database} defines becomes an instance of the deployment. Idempotent.
    */
   Optional<String> adoptHome(String name);
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.fixtures.cassandra.CassandraTestServer;
 import io.stillpoint.fixtures.mongodb.MongoTestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -125,11 +126,27 @@ class DatabaseUrlIT {
 
   @Test
   @Tag("slow")
-  void saysHowToKeepTheFormerHomeAfterMove() throws Exception {
+  void keepsTheFormerHomeAfterMove() throws Exception {
     ServerProcess server = servers.start(first, servers.newDatabase());
-    server.command("instance:add next --backend sqlite path=next.db");
+    AppendingLoad.createTable(server, "items");
+    String next = servers.newDatabase();
+    server.command(
+        "instance:add next --backend postgres host=127.0.0.1 user=postgres port=%d database=%s"
+            .formatted(TestServer.port(), next.substring(next.lastIndexOf('/') + 1)));
     String advice = server.shell("home:move --to next");
-    assertTrue(advice.contains("instance:add main"), advice);
+    assertTrue(advice.contains("?instance=next"), advice);
+    server.stop();
+
+    for (Path data : List.of(first, second)) {
+      ServerProcess moved = servers.start(data, next + "?instance=next");
+      String instances = moved.command("instance:list");
+      assertTrue(instances.matches("(?s).*main +postgres.*"), instances);
+      try (AppendingLoad load = new AppendingLoad(moved, "items")) {
+        load.awaitService();
+      }
+      moved.command("home:move --to next");
+      moved.stop();
+    }
   }
 
   private void assertWaits(String reason, String url) throws Exception {

@@ -143,6 +143,7 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
 
   @Override
   public Optional<String> adoptHome(String name) {
+    keepFormerHome(name);
     if (find(deployment.lastKnown(), name).isEmpty()) {
       writeHomeFiles(name);
       return Optional.empty();
@@ -151,6 +152,27 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
     String job = deployment.rollOut(deployment.readForChange(), Instance.absent(name), TERMS);
     writeHomeFiles(name);
     return Optional.of(job);
+  }
+
+  /**
+   * Declares the instance of {@code --database}, because that option must now name the new home.
+   */
+  private void keepFormerHome(String home) {
+    ConfigurationModel model = reconciler.readModel();
+    String former = model.home();
+    Optional<Definition> option =
+        model
+            .localDefinition(Subject.instance(former))
+            .filter(local -> local.owner().kind() == Owner.Kind.OPTION);
+    if (option.isPresent()
+        && !former.equals(home)
+        && find(deployment.lastKnown(), former).isEmpty()) {
+      // Unlike a change, this allows the option to stay a second owner until the restart.
+      deployment.rollOut(
+          deployment.readForChange(),
+          new Instance(former, option.get().pid(), option.get().settings()),
+          new Terms(Occasion.CATCH_UP, false, false));
+    }
   }
 
   private void writeHomeFiles(String name) {

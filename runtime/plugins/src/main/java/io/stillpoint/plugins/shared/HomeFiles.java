@@ -76,10 +76,8 @@ public final class HomeFiles {
     for (Owner owner : model.ownersOf(ServerKeys.PID, ServerKeys.HOME.key())) {
       if (!named && owner.kind() == Owner.Kind.OPTION) {
         throw new AdminException(
-            ("%s still names the old home. Restart this server with the new URL and ?instance=%s."
-                    + " Tables on '%s' are then unavailable until you run instance:add %<s, so"
-                    + " consider swapping them first.")
-                .formatted(owner, home, model.home()));
+            "%s still names the old home. Restart this server with the new URL and ?instance=%s."
+                .formatted(owner, home));
       }
     }
     Definition running = reconciler.inEffect().get(Subject.instance(home));
