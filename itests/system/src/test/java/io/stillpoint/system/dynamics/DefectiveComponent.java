@@ -1,5 +1,6 @@
 package io.stillpoint.system.dynamics;
 
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.StorageEngine;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -82,6 +83,9 @@ public final class DefectiveComponent {
    * table.
    */
   public static final String KEEPS_TABLES_SLOWLY = "keepsTablesSlowly";
+
+  /** Like {@link #KEEPS_TABLES_SLOWLY}, but the deletion ends in a timeout. */
+  public static final String DELETES_TIME_OUT = "deletesTimeOut";
 
   static final String DEFECT_HEADER = "Defect";
   static final String COMPONENT_HEADER = "Defect-Component";
@@ -176,6 +180,11 @@ public final class DefectiveComponent {
               && !hasDeleted.getAndSet(true)) {
             hangIf(KEEPS_TABLES_SLOWLY, context);
             return Optional.empty();
+          } else if (defect.equals(DELETES_TIME_OUT)
+              && method.getName().equals("delete")
+              && type == StorageEngine.class) {
+            hangIf(DELETES_TIME_OUT, context);
+            throw new TransientException("planted timeout");
           }
           return forward(target, method, arguments);
         });

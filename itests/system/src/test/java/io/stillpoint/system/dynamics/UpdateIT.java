@@ -254,6 +254,21 @@ class UpdateIT {
   }
 
   @Test
+  @Tag("slow")
+  void warnsOfCheckThatTimesOutAfterRequestsHaveResumed() throws Exception {
+    Path slow =
+        BundleJar.shipped(
+            "sqlite", jars.resolve("slow.jar"), "0.1.1", 0, DefectiveComponent.DELETES_TIME_OUT);
+    update(slow);
+
+    BundleJar.endHangs(slow);
+
+    ServiceHandle plugins = ServiceHandle.of(server.context(), "io.stillpoint.plugins.Plugins");
+    Workloads.await(
+        "health warns", () -> plugins.call("warnings").toString().contains("instance:test local"));
+  }
+
+  @Test
   void rejectsEachMutantAndThenAcceptsGoodVersion() throws Exception {
     for (String defect :
         List.of(

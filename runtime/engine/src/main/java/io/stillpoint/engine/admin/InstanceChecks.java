@@ -34,8 +34,8 @@ public interface InstanceChecks {
 
   /**
    * Returns the result with which an instance's new version was admitted or rejected. It can still
-   * turn into a failure, because admission waits only briefly for the test of table changes. Does
-   * not block.
+   * turn into a failure, because admission waits only briefly for the test of table changes. An
+   * incomplete result lasts until {@link #check} passes. Does not block.
    */
   CompatibilityResult resultOfUpdate(String instance);
 

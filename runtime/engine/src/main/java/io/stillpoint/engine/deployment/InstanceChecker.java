@@ -52,7 +52,7 @@ public final class InstanceChecker implements InstanceChecks {
 
   @Override
   public CompatibilityResult check(String instance) {
-    return runAll(instance, Deadline.after(TIMEOUT));
+    return gate.repeat(instance, () -> runAll(instance, Deadline.after(TIMEOUT)));
   }
 
   @Override

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -106,6 +107,21 @@ public final class VersionGate {
     }
     Tested last = resultsOf(instance).tested.get();
     return last == null ? CompatibilityResult.passed() : last.resultSoFar();
+  }
+
+  /**
+   * Runs the whole check again. If that passes, it completes an incomplete check of the version.
+   */
+  CompatibilityResult repeat(String instance, Supplier<CompatibilityResult> check) {
+    Tested before = resultsOf(instance).tested.get();
+    CompatibilityResult result = check.get();
+    if (result instanceof CompatibilityResult.Passed
+        && before != null
+        && before.resultSoFar() instanceof CompatibilityResult.Incomplete
+        && resultsOf(instance).tested.compareAndSet(before, null)) {
+      lastVersion(instance).setWithoutSync(Optional.of(before.version()));
+    }
+    return result;
   }
 
   /** Lets a version serve without the check, on an operator's word. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.InternalException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -137,6 +139,28 @@ class VersionGateTest {
         "the failure", () -> checker().resultOfUpdate(HOME) instanceof CompatibilityResult.Failed);
     restart("2", Defect.KEEPS_DELETED_TABLES.plantIn(good));
     assertFalse(admit(), "the next start must check the version again");
+  }
+
+  @Test
+  void checkStaysIncompleteUntilItIsRepeatedWithSuccess() {
+    AtomicBoolean slow = new AtomicBoolean(true);
+    restart(
+        "2",
+        good.before(
+            "delete",
+            deadline -> {
+              if (slow.get()) {
+                throw new TransientException("timed out");
+              }
+            }));
+    assertTrue(admit());
+    assertInstanceOf(CompatibilityResult.Incomplete.class, checker().check(HOME));
+    assertInstanceOf(CompatibilityResult.Incomplete.class, checker().resultOfUpdate(HOME));
+
+    slow.set(false);
+    assertEquals(CompatibilityResult.passed(), checker().check(HOME));
+
+    assertEquals(CompatibilityResult.passed(), checker().resultOfUpdate(HOME));
   }
 
   @Test

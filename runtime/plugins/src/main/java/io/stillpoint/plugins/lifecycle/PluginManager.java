@@ -296,7 +296,7 @@ public final class PluginManager implements Plugins {
         .flatMap(owners -> owners.notices().stream())
         .filter(PluginOwners.Notice::needsAction)
         .forEach(notice -> warnings.add(notice.text()));
-    bundles.all().forEach(backend -> warnings.addAll(probation.unwatchedFailures(backend)));
+    bundles.all().forEach(backend -> warnings.addAll(probation.checkWarnings(backend)));
     return warnings;
   }
 

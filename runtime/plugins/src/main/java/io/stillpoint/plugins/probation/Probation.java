@@ -129,18 +129,24 @@ public final class Probation {
   }
 
   /**
-   * Describes the compatibility checks that have failed after their instances began to serve, if no
-   * probation acts on them. Any thread may call this.
+   * Describes the compatibility checks of serving instances that are incomplete, or that have
+   * failed with no probation to act on them. Any thread may call this.
    */
-  public List<String> unwatchedFailures(BackendBundle backend) {
-    if (updateOf(backend).isPresent()) {
-      return List.of();
-    }
+  public List<String> checkWarnings(BackendBundle backend) {
     return engine.serving(backend.bundle().getBundleId()).stream()
-        .filter(name -> checks.resultOfUpdate(name) instanceof CompatibilityResult.Failed)
-        .flatMap(name -> checks.resultOfUpdate(name).problem(name).stream())
-        .map(problem -> problem + " Replace " + backend.title() + " before this server restarts.")
+        .flatMap(name -> checkWarning(backend, name).stream())
         .toList();
+  }
+
+  private Optional<String> checkWarning(BackendBundle backend, String instance) {
+    CompatibilityResult result = checks.resultOfUpdate(instance);
+    Optional<String> problem = result.problem(instance);
+    if (result instanceof CompatibilityResult.Incomplete) {
+      return problem.map(text -> text + " Run instance:test " + instance + " on this server.");
+    }
+    return problem
+        .filter(text -> updateOf(backend).isEmpty())
+        .map(text -> text + " Replace " + backend.title() + " before this server restarts.");
   }
 
   /** Returns the instances of the installed versions that have failed. Any thread may call this. */
