@@ -18,6 +18,16 @@ final class Invocation implements AutoCloseable {
   /** Reading ahead gains little for an event that takes longer, and would tie up memory. */
   private static final Duration SLOW = Duration.ofSeconds(1);
 
+  /** What a call posts, and what it means if the call is dropped. */
+  enum Call {
+    /** The event. A dropped call may be an outage. */
+    EVENT,
+    /** An empty event, which shows whether the function runs. */
+    PROBE,
+    /** The event, after the function has answered a probe. A dropped call is the event's fault. */
+    SUSPECT_EVENT
+  }
+
   private sealed interface Stage {}
 
   private record Queued() implements Stage {}
@@ -30,30 +40,26 @@ final class Invocation implements AutoCloseable {
    */
   private record Ready(Countdown stale) implements Stage {}
 
-  private record Sent(Future<?> thread) implements Stage {}
+  private record Sent(Future<?> thread, CompletableFuture<Outcome> reply) implements Stage {}
 
   private final TriggerContext context;
   private final Trigger trigger;
   private final Event event;
-
-  /** Whether an empty event goes first, to tell an outage from a record that ends the call. */
-  private final boolean probesFirst;
 
   private final Runnable wakeUp;
   private final MemoryBudget.Reservation memory;
   private final CallPermits.Permit permit;
   private final boolean limited;
   private final Countdown slow;
-  private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+  private Call call;
   private Stage stage = new Queued();
   private volatile boolean closed;
 
-  Invocation(
-      TriggerContext context, Trigger trigger, Event event, boolean probesFirst, Runnable wakeUp) {
+  Invocation(TriggerContext context, Trigger trigger, Event event, Call first, Runnable wakeUp) {
     this.context = context;
     this.trigger = trigger;
     this.event = event;
-    this.probesFirst = probesFirst;
+    call = first;
     this.wakeUp = wakeUp;
     slow = context.host().clock().after(SLOW);
     limited = context.permits().isLimited(trigger.definition().url());
@@ -77,31 +83,26 @@ final class Invocation implements AutoCloseable {
   /** Sends the event if it is prepared. */
   void send() {
     if (stage instanceof Ready ready) {
-      stage = new Sent(context.calls().submit(Executors.callable(() -> call(ready.stale()))));
+      CompletableFuture<Outcome> reply = new CompletableFuture<>();
+      Call current = call;
+      stage =
+          new Sent(
+              context.calls().submit(Executors.callable(() -> run(current, ready.stale(), reply))),
+              reply);
     }
   }
 
-  private void call(Countdown stale) {
-    try (permit) {
-      outcome.complete(probesFirst ? probeAndPost(stale) : post(event, stale));
+  private void run(Call current, Countdown stale, CompletableFuture<Outcome> reply) {
+    try {
+      reply.complete(post(current == Call.PROBE ? Event.EMPTY : event, stale));
     } finally {
-      outcome.complete(new Outcome.Unreachable("the call failed unexpectedly"));
+      reply.complete(new Outcome.Unreachable("the call failed unexpectedly"));
+      // After a probe, another shard's event could take the permit and crash the function.
+      if (current != Call.PROBE) {
+        permit.close();
+      }
       wakeUp.run();
     }
-  }
-
-  /** Blames the event for a dropped call only if the function has answered just before. */
-  private Outcome probeAndPost(Countdown stale) {
-    Outcome probe = post(Event.EMPTY, stale);
-    if (probe instanceof Outcome.Dropped) {
-      return probe;
-    }
-    // A healthy function may refuse an empty event, so the real one follows even then.
-    boolean answered = probe instanceof Outcome.Processed || probe instanceof Outcome.Failed;
-    Outcome result = post(event, stale);
-    return answered && result instanceof Outcome.Dropped dropped
-        ? new Outcome.Failed(0, dropped.reason())
-        : result;
   }
 
   private Outcome post(Event content, Countdown stale) {
@@ -118,8 +119,26 @@ final class Invocation implements AutoCloseable {
     return slow.hasPassed();
   }
 
-  Optional<Outcome> outcome() {
-    return outcome.isDone() ? Optional.of(outcome.join()) : Optional.empty();
+  /**
+   * Returns the event's outcome if it has one. After a probe, the event waits for another
+   * checkpoint, because a function that restarts can take long to answer.
+   */
+  Optional<Outcome> pollOutcome() {
+    if (!(stage instanceof Sent sent) || !sent.reply().isDone()) {
+      return Optional.empty();
+    }
+    Outcome reply = sent.reply().join();
+    if (reply instanceof Outcome.Dropped dropped) {
+      return Optional.of(
+          call == Call.SUSPECT_EVENT ? new Outcome.Failed(0, dropped.reason()) : dropped);
+    } else if (call != Call.PROBE) {
+      return Optional.of(reply);
+    }
+    // A healthy function may refuse an empty event, so the real one follows even then.
+    boolean answered = reply instanceof Outcome.Processed || reply instanceof Outcome.Failed;
+    call = answered ? Call.SUSPECT_EVENT : Call.EVENT;
+    stage = new Queued();
+    return Optional.empty();
   }
 
   /**
@@ -132,7 +151,9 @@ final class Invocation implements AutoCloseable {
     memory.close();
     if (!(stage instanceof Sent sent)) {
       permit.close();
-    } else if (!outcome.isDone() && !limited) {
+    } else if (sent.reply().isDone() || limited) {
+      var unused = sent.reply().thenRun(permit::close);
+    } else {
       sent.thread().cancel(true);
       permit.close();
     }

@@ -30,6 +30,11 @@ sealed interface Outcome {
     }
   }
 
+  /**
+   * No answer has come in time. That counts as a failure, but does not show that a function runs.
+   */
+  record TimedOut(String reason) implements Outcome {}
+
   /** The event has not reached a function, so no record is to blame. */
   record Unreachable(String reason) implements Outcome {}
 
@@ -48,7 +53,7 @@ sealed interface Outcome {
       Optional<String> token = HttpFunctionTransport.token(target);
       return of(transport.post(target, event.json()), event.sequenceNumbers(), token);
     } catch (TimeoutException e) {
-      return new Failed(0, "it took over " + target.timeout().toSeconds() + " s");
+      return new TimedOut("it took over " + target.timeout().toSeconds() + " s");
     } catch (EOFException e) {
       return new Dropped(Failures.message(e));
     } catch (IOException | RuntimeException e) {

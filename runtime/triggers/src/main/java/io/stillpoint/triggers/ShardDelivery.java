@@ -7,6 +7,7 @@ import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Failures;
+import io.stillpoint.triggers.Invocation.Call;
 import io.stillpoint.triggers.ShardReader.Rest;
 import io.stillpoint.triggers.admin.Triggers.LastError;
 import io.stillpoint.triggers.admin.Triggers.State;
@@ -62,11 +63,7 @@ final class ShardDelivery implements AutoCloseable {
   /** How many of them were the function's, with the next record alone. */
   private int failuresOfRecord;
 
-  /**
-   * Whether the next call begins with an empty event. That is so for every other call while calls
-   * are dropped, because a function may also drop the empty event, and nothing else.
-   */
-  private boolean probesFirst;
+  private Call firstCall = Call.EVENT;
 
   /** The consecutive failures to read the stream. */
   private int failedReads;
@@ -137,7 +134,7 @@ final class ShardDelivery implements AutoCloseable {
   void takeReply() {
     if (phase instanceof Delivering delivering) {
       Invocation invocation = delivering.invocation();
-      Optional<Outcome> outcome = invocation.outcome();
+      Optional<Outcome> outcome = invocation.pollOutcome();
       if (outcome.isPresent()) {
         invocation.close();
         onOutcome(invocation.event(), outcome.get());
@@ -186,7 +183,7 @@ final class ShardDelivery implements AutoCloseable {
   private void deliver(Event event) {
     mayHaveRecords = true;
     state = state.withWaitingSince(event.records().get(0).time());
-    phase = new Delivering(new Invocation(context, trigger, event, probesFirst, wakeUp));
+    phase = new Delivering(new Invocation(context, trigger, event, firstCall, wakeUp));
   }
 
   private void onReadFailure(RuntimeException failure) {
@@ -212,13 +209,7 @@ final class ShardDelivery implements AutoCloseable {
   }
 
   private void onOutcome(Event event, Outcome outcome) {
-    // A function that has crashed is unreachable until it has restarted.
-    if (!(outcome instanceof Outcome.Unreachable)) {
-      probesFirst =
-          !probesFirst
-              && outcome instanceof Outcome.Dropped
-              && !trigger.definition().deadLetterTable().isEmpty();
-    }
+    firstCall = firstCallAfter(outcome);
     if (outcome instanceof Outcome.Processed) {
       advanceTo(state.afterDelivery(event.records()));
       boolean wasFull = event.records().size() == batchSize;
@@ -233,6 +224,8 @@ final class ShardDelivery implements AutoCloseable {
     dropReadAhead();
     if (outcome instanceof Outcome.Failed failed) {
       onFunctionError(event, failed);
+    } else if (outcome instanceof Outcome.TimedOut timedOut) {
+      onFunctionError(event, new Outcome.Failed(0, timedOut.reason()));
     } else if (outcome instanceof Outcome.Unreachable unreachable) {
       retry("Cannot reach the function: " + unreachable.reason() + ".");
     } else if (outcome instanceof Outcome.Dropped dropped) {
@@ -240,6 +233,20 @@ final class ShardDelivery implements AutoCloseable {
     } else {
       retry("This server was too slow to send an event, and reads it again.");
     }
+  }
+
+  /**
+   * Probes before every other event while calls are dropped, because a function may also crash on
+   * the probe, and on nothing else.
+   */
+  private Call firstCallAfter(Outcome outcome) {
+    if (outcome instanceof Outcome.Unreachable) {
+      // A function that has crashed is unreachable until it has restarted.
+      return firstCall;
+    }
+    boolean suspect =
+        outcome instanceof Outcome.Dropped && !trigger.definition().deadLetterTable().isEmpty();
+    return suspect && firstCall == Call.EVENT ? Call.PROBE : Call.EVENT;
   }
 
   private void onFunctionError(Event event, Outcome.Failed failed) {

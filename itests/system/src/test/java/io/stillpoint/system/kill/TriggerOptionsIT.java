@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
@@ -170,6 +171,60 @@ class TriggerOptionsIT {
     put("Picky", "a", 0);
 
     await("the record", () -> status(id).get("delivered").asInt() == 1);
+  }
+
+  /** The restart outlasts the time for which a checkpoint allows an event to be sent. */
+  @Test
+  @Tag("slow")
+  void givesUpRecordWhoseFunctionRestartsSlowly() throws Exception {
+    String url =
+        function(
+            "cold",
+            keys -> {
+              if (keys.isEmpty()) {
+                return new CompletableFuture<Reply>()
+                    .completeOnTimeout(OK, 11, TimeUnit.SECONDS)
+                    .join();
+              }
+              return keys.contains("bad") ? new Reply(502, "") : OK;
+            });
+    createTable("Crashed");
+    String id =
+        create(
+            "Cold",
+            url,
+            "--dead-letter-table=Crashed",
+            "--retries=0",
+            "--batch-size=1",
+            "--timeout=60");
+
+    List.of("bad", "z").forEach(key -> put("Cold", key, 0));
+
+    await("the good record", () -> status(id).get("delivered").asInt() == 1);
+    assertEquals(1, sdk.scan(scan -> scan.tableName("Crashed")).count());
+  }
+
+  @Test
+  void givesUpNoRecordIfEmptyEventTimesOut() throws Exception {
+    CompletableFuture<Reply> hanging = new CompletableFuture<>();
+    AtomicInteger outage = new AtomicInteger(2);
+    String url =
+        function(
+            "hanging",
+            keys -> {
+              if (keys.isEmpty()) {
+                return hanging.join();
+              }
+              return outage.getAndDecrement() > 0 ? new Reply(502, "") : OK;
+            });
+    createTable("Unused");
+    String id = create("Hanging", url, "--dead-letter-table=Unused", "--retries=0", "--timeout=2");
+    try {
+      put("Hanging", "a", 0);
+      await("the record", () -> status(id).get("delivered").asInt() == 1);
+    } finally {
+      hanging.complete(OK);
+    }
   }
 
   @Test
