@@ -1,7 +1,6 @@
 package io.stillpoint.engine.table.swap;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.admin.JobState.Stage;
@@ -21,7 +20,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +39,6 @@ final class SwapJobHandler implements JobHandler {
 
   private final SwapContext context;
   private final String key;
-  private final Consumer<Step> save;
   private final Runnable onClose;
   private final Map<TableId, TableMover> movers = new HashMap<>();
   private final JobBudget.Claim claim;
@@ -51,19 +48,17 @@ final class SwapJobHandler implements JobHandler {
   private Problem waitReason = Problem.NONE;
   private List<String> yieldsTo = List.of();
 
-  /** Only shows the runner that the swap advances. The swap resumes from its record. */
-  private Bytes position;
+  /** A {@link SwapCheckpoint}, or empty until the job has found work. */
+  private Bytes checkpoint;
 
   /** When other servers' routes from before the last cutover have expired; null until needed. */
   private @Nullable Countdown routesExpired;
 
   /** Creates the handler for the swap record with the given key. */
-  SwapJobHandler(
-      SwapContext context, String key, Bytes position, Consumer<Step> save, Runnable onClose) {
+  SwapJobHandler(SwapContext context, String key, Bytes checkpoint, Runnable onClose) {
     this.context = context;
     this.key = key;
-    this.position = position;
-    this.save = save;
+    this.checkpoint = checkpoint;
     this.onClose = onClose;
     claim = context.backends().budget().claim(Category.TRANSFER, () -> "swap of " + tableName);
   }
@@ -73,7 +68,11 @@ final class SwapJobHandler implements JobHandler {
     yieldsTo = List.of();
     try {
       Step step =
-          context.records().find(key).map(this::advance).orElseGet(() -> done(Stage.CANCELED));
+          context
+              .records()
+              .find(key)
+              .map(this::advance)
+              .orElseGet(() -> end(Stage.CANCELED, Problem.NONE));
       conflicts = 0;
       return step;
     } catch (StaleRevisionException e) {
@@ -85,7 +84,7 @@ final class SwapJobHandler implements JobHandler {
       movers.clear();
       // Pace the retries: a backend may keep rejecting the revision that it reports.
       Wait.pause(RETRY_DELAY);
-      return new Step.More(position);
+      return new Step.More(checkpoint);
     }
   }
 
@@ -101,7 +100,7 @@ final class SwapJobHandler implements JobHandler {
 
   private Step advance(SwapRecord record) {
     if (record.state().isSettled()) {
-      return done(outcomeOf(record));
+      return end(record);
     }
     Member member = record.currentMember();
     if (member.phase() == SwapPhase.DONE) {
@@ -122,21 +121,13 @@ final class SwapJobHandler implements JobHandler {
       yieldsTo = List.of(table.source().instance(), table.targetInstance);
     }
     if (!waitReason.exists()) {
-      position =
-          Bytes.utf8(
-              List.of(
-                      record.state(),
-                      member.name(),
-                      table.phase,
-                      table.progress.done,
-                      table.progress.replicated)
-                  .toString());
+      checkpoint = checkpointOf(table.record);
     }
     if (!proceeds) {
-      return new Step.Blocked(position, BLOCKED_BACKOFF.delay(blockedSteps++));
+      return new Step.Blocked(checkpoint, BLOCKED_BACKOFF.delay(blockedSteps++));
     }
     blockedSteps = 0;
-    return new Step.More(position);
+    return new Step.More(checkpoint);
   }
 
   private Step settle(SwapRecord record) {
@@ -150,38 +141,42 @@ final class SwapJobHandler implements JobHandler {
         return new Step.Queued(routesExpired.remaining());
       }
     }
+    if (checkpoint.isEmpty()) {
+      checkpoint = checkpointOf(record);
+      return new Step.More(checkpoint);
+    }
     SwapRecord settled = context.records().update(record.settled(context.now()));
     LOG.info("The swap of {} is {}. {}", key, settled.state(), settled.problem().orElse(""));
     SwapStep step = settled.state() == State.ENDED ? SwapStep.ENDED : SwapStep.RECORDED;
     record
         .members()
         .forEach(member -> context.onStep().accept(new SwapStep.Event(member.name(), step)));
-    save.accept(new Step.More(SwapResult.CODEC.encode(SwapResult.of(record))));
-    return new Step.Ended(
-        outcomeOf(settled), Problem.forOperator(Problem.Code.FAILURE, settled.problem()));
+    return end(settled);
   }
 
-  /** Returns how the job that has settled a record ended. */
+  private static Bytes checkpointOf(SwapRecord record) {
+    return SwapCheckpoint.CODEC.encode(SwapCheckpoint.of(record));
+  }
+
+  private Step end(SwapRecord settled) {
+    return end(outcomeOf(settled), Problem.forOperator(Problem.Code.FAILURE, settled.problem()));
+  }
+
+  /** A job that has never found work, such as a duplicate, has no outcome and is not listed. */
+  private Step end(Stage stage, Problem problem) {
+    return checkpoint.isEmpty() ? new Step.Done(Bytes.EMPTY) : new Step.Ended(stage, problem);
+  }
+
   private static Stage outcomeOf(SwapRecord settled) {
+    if (settled.problem().isPresent()) {
+      return Stage.FAILED;
+    }
     // An aborted swap:back also ends in CUT_OVER, but with its tables PENDING.
     boolean aborted =
         settled.state() == State.CUT_OVER
             ? settled.currentMember().phase() != SwapPhase.DONE
             : settled.cutovers() == 0;
-    if (!aborted) {
-      return Stage.COMPLETED;
-    }
-    return settled.problem().isEmpty() ? Stage.CANCELED : Stage.FAILED;
-  }
-
-  /** Ends a job that has found nothing left to do. The history does not list such a job. */
-  private static Step done(Stage outcome) {
-    return new Step.Done(Bytes.utf8(outcome.name()));
-  }
-
-  /** Returns the outcome that {@link #done} has stored. */
-  static Stage outcomeOf(Job done) {
-    return Stage.valueOf(done.result().utf8());
+    return aborted ? Stage.CANCELED : Stage.COMPLETED;
   }
 
   @Override

@@ -83,22 +83,21 @@ public final class SwapJobs implements JobKind, AutoCloseable {
 
   @Override
   public JobHandler resume(Job job, JobHandler.Attempt attempt) {
-    return new SwapJobHandler(context, keyOf(job), job.progress(), attempt::save, this::pollSoon);
+    return new SwapJobHandler(context, keyOf(job), job.progress(), this::pollSoon);
   }
 
   @Override
   public JobDescription describe(JobReport report) {
     Job job = report.job();
     if (report.hasEnded()) {
-      return SwapResult.CODEC
+      return SwapCheckpoint.CODEC
           .decode(job.progress())
           .describe(report.outcome().orElseThrow().stage());
     }
     boolean done = job.state() == Job.State.DONE;
     SwapRecord record = done ? null : context.records().find(keyOf(job)).orElse(null);
     if (record == null) {
-      return new JobDescription(
-          "swap", "Swap of " + keyOf(job), done ? SwapJobHandler.outcomeOf(job) : Stage.CANCELED);
+      return new JobDescription("swap", "Swap of " + keyOf(job), Stage.CANCELED);
     }
 
     SwapRecord.Member member = record.currentMember();

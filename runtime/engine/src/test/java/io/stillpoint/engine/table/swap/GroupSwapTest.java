@@ -227,9 +227,8 @@ class GroupSwapTest {
                           Optional.empty(),
                           0))
                   .key();
-          SwapJobHandler late =
-              new SwapJobHandler(server.context, key, Bytes.EMPTY, step -> {}, () -> {});
-          await("the late swap has ended", () -> late.step() instanceof JobHandler.Step.Done);
+          SwapJobHandler late = new SwapJobHandler(server.context, key, Bytes.EMPTY, () -> {});
+          await("the late swap has ended", () -> late.step() instanceof JobHandler.Step.Ended);
         });
     swap(BOTH);
     awaitTogether("right");

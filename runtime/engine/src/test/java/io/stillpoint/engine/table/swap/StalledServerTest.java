@@ -89,8 +89,7 @@ class StalledServerTest {
   /** Runs one step of Music's swap, stalling before its first call to the named storage method. */
   private void runStalledStep(String before, Runnable meanwhile) {
     SwapRecord row = row("Music");
-    SwapJobHandler handler =
-        new SwapJobHandler(server.context, row.key(), Bytes.EMPTY, step -> {}, () -> {});
+    SwapJobHandler handler = new SwapJobHandler(server.context, row.key(), Bytes.EMPTY, () -> {});
     stall.set(new Stall(Thread.currentThread(), before, meanwhile));
     handler.step();
     handler.close();

@@ -36,11 +36,11 @@ class SwapProgressGoldenTest {
   }
 
   @Test
-  void result() {
+  void checkpoint() {
     Golden.assertSameBytes(
-        "swap-result.json",
-        new SwapResult("Swap to right", Golden.ACCOUNT, "Music", 3),
-        SwapResult.CODEC);
+        "swap-checkpoint.json",
+        new SwapCheckpoint("Swap to right", Golden.ACCOUNT, "Music", 3, "p"),
+        SwapCheckpoint.CODEC);
   }
 
   @Test
