@@ -25,7 +25,8 @@ final class CopyDescriptions {
           case UNREGISTERED -> "Not in the name registry.";
           case STALE_COPY -> served + ", but a stale copy exists.";
           case DUPLICATE -> served + ", but another copy is equally recent.";
-          case UNRECORDED_SWAP -> served + ", but the metadata store does not know its last swap.";
+          case UNRECORDED_SWAP ->
+              served + ", but it is marked with a swap that has ended or is unknown.";
           case UNKNOWN -> "Not served while its instance is unavailable.";
           default ->
               "Not served: the registered copy on '"

@@ -71,6 +71,10 @@ public final class TableFindings implements FindingSource {
       if (nameTaken || (table.registration() == null && namesakes.getOrDefault(subject, 0L) > 1)) {
         subject += "@" + table.id();
       }
+      if (table.swap() != null && table.diagnose() != Diagnosis.STALE_COPY) {
+        problem.add(
+            "Choosing a copy or giving up the table ends its swap, for all tables in that swap.");
+      }
       blindSpot.ifPresent(problem::add);
       findings.add(
           new Finding(

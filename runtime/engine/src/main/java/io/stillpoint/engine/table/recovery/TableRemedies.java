@@ -2,18 +2,22 @@ package io.stillpoint.engine.table.recovery;
 
 import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
 
+import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.PlacementRules;
+import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecords;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.table.recovery.TableCopies.Diagnosis;
+import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.support.concurrent.Retry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +32,8 @@ public final class TableRemedies {
   private final PlacementRules placementRules;
   private final TableLocator locator;
   private final CopyActivation activation;
-  private final SwapEnding swaps;
+  private final SwapRecords swaps;
+  private final EngineClock clock;
 
   @Activate
   public TableRemedies(
@@ -41,7 +46,8 @@ public final class TableRemedies {
     this.placementRules = placementRules;
     locator = tables.locator();
     activation = new CopyActivation(backends, registry, tables);
-    swaps = new SwapEnding(new SwapRecords(metadata), registry, locator, backends.clock());
+    swaps = new SwapRecords(metadata);
+    clock = backends.clock();
   }
 
   /** Returns the remedies for a table that is not consistent, those that keep most data first. */
@@ -115,9 +121,6 @@ public final class TableRemedies {
 
   private static String caveats(TableCopies table) {
     StringBuilder text = new StringBuilder();
-    if (table.swap() != null) {
-      text.append(" Ends its swap, unless the swap continues for other tables of a group.");
-    }
     for (String instance : table.unchecked()) {
       text.append(
           " Wait for '%s' instead, unless this deployment will never use it again."
@@ -132,6 +135,19 @@ public final class TableRemedies {
     if (problem.isPresent()) {
       throw new AdminException(problem.get() + " Stop the other servers first.");
     }
-    swaps.endSwapOf(table.id());
+    // The swap's job may save its record at the same time.
+    Retry.on(StaleRevisionException.class).call(defaultDeadline(), () -> endSwapsOf(table));
+  }
+
+  /**
+   * A swap's job would overwrite or delete the copy that the operator did not choose. Without the
+   * swap, that copy is reported as stale, and the swap's other tables get findings of their own.
+   */
+  private List<SwapRecord> endSwapsOf(TableCopies table) {
+    Optional<String> reason = Optional.of("Table '" + table.name() + "' was recovered.");
+    return swaps.listOpen().stream()
+        .filter(swap -> swap.members().stream().anyMatch(each -> each.table().equals(table.id())))
+        .map(swap -> swaps.update(swap.withState(SwapRecord.State.ENDED, reason, clock.instant())))
+        .toList();
   }
 }

@@ -27,6 +27,7 @@ import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.OrphanSummary;
+import io.stillpoint.engine.admin.RecoveryPlan;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.backend.SnapshotDirectory;
@@ -806,16 +807,48 @@ class SwapTest {
   }
 
   @Test
-  void endsSwapOfGroupWhenItsLastTableIsRecovered() {
-    List<String> group = List.of("Music", "Songs");
+  void endsSwapOfGroupWhenOneTableIsRecovered() {
+    List<String> group = List.of("Music", "Songs", "Videos");
     group.forEach(server::create);
     server.swaps.begin(SwapServer.ACCOUNT, group, "right", true);
     server.awaitState("Music", "CUT_OVER");
-    group.forEach(table -> server.loseTable("right", table));
-    server.recover("Music", "use-left");
-    assertEquals(SwapSummary.State.CUT_OVER, server.status("Songs").state());
-    server.recover("Songs", "use-left");
-    assertEquals(SwapSummary.State.ENDED, server.status("Songs").state());
+    server.put("Videos", 1, "after");
+    server.loseTable("right", "Music");
+    server.loseTable("right", "Songs");
+
+    applyPlan(Map.of("table/Music", "use-left", "table/Songs", "use-left"));
+    assertEquals(SwapSummary.State.ENDED, server.status("Videos").state());
+
+    applyPlan(Map.of());
+    server.recover("Videos", "delete-left");
+    assertEquals(List.of(), server.recovery.findings());
+    assertTrue(server.get("Videos", 1).contains("after"));
+  }
+
+  @Test
+  void endsRunningSwapOfGroupWhenOneTableIsRecovered() {
+    List<String> group = List.of("Music", "Songs");
+    group.forEach(server::create);
+    runOnceAt(SwapStep.VERIFIED, "Songs", () -> server.loseTable("left", "Songs"));
+    server.swaps.begin(SwapServer.ACCOUNT, group, "right", true);
+    server.awaitProblem("Songs", "Run recover");
+    String job = server.status("Songs").job().orElseThrow();
+
+    server.recover("Songs", "forget");
+
+    assertEquals(SwapSummary.State.ENDED, server.status("Music").state());
+    Jobs jobs = new JobAdmin(server.backends, server.deployment.metadata, server.monitor);
+    JobSummary ended = jobs.await(job, running -> true);
+    assertEquals(Stage.FAILED, ended.stage());
+    assertEquals("Swap to right (2 tables)", ended.title());
+    assertNotNull(server.stored("right", "Songs"), "only the operator deletes a copy");
+    server.put("Music", 1, "after");
+  }
+
+  private void applyPlan(Map<String, String> choices) {
+    new RecoveryPlan(List.of(RecoveryPlan.Section.examine(server.recovery)))
+        .steps(choices)
+        .forEach(RecoveryPlan.Step::apply);
   }
 
   @Test
