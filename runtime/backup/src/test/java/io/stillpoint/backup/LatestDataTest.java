@@ -95,6 +95,42 @@ class LatestDataTest extends DeploymentsFixture {
 
   @Test
   @Tag("DDB-6")
+  void refusesTimesBeforeCorrectionOfClockThatHasDrifted() {
+    BackupServer server = start("server");
+    server.createTable("Music", 2, 1);
+    enableRecovery(server, "Music");
+    archive(server, "Music");
+    Duration drift = Duration.ofMinutes(1);
+    for (int seconds = 4; seconds <= drift.toSeconds(); seconds += 4) {
+      server.engine.clock.setWallClockError(Duration.ofSeconds(seconds));
+      runArchiver(server);
+    }
+    put(server, 2, 5);
+    Instant afterWrites = server.service.now().minus(drift);
+    // An outage, which is too long to be mistaken for the start of the error.
+    server.engine.clock.setWallClockError(drift.plus(HOUR));
+    runArchiver(server);
+    server.engine.clock.setWallClockError(HOUR);
+    runArchiver(server);
+
+    assertContains(
+        "A clock was wrong",
+        assertThrows(
+                AdminException.class,
+                () ->
+                    server.recovery.restoreToTime(ACCOUNT, "Music", afterWrites, null, "Gap", null))
+            .getMessage());
+    assertLatest(5, server);
+    String archive = server.recovery.archives().get(0).id();
+    server.expect(
+        server.recovery.restoreToTime(
+            ACCOUNT, "Music", afterWrites.plus(drift).plusSeconds(1), archive, "Then", null),
+        "COMPLETED");
+    assertItems(5, server, "Then");
+  }
+
+  @Test
+  @Tag("DDB-6")
   void refusesLatestTimeOfLiveTableWhoseArchiveHasStopped() {
     BackupServer server = start("server");
     server.createTable("Music", 2, 1);
