@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /**
@@ -207,7 +208,18 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
    * upgrade its schema. Calls are still attempted during an outage.
    */
   private void monitor(Databases databases) {
-    boolean wasUnavailable = false;
+    AtomicBoolean wasUnavailable = new AtomicBoolean();
+    // The engine must learn of a failover even if no check has failed.
+    Runnable reportSwitch =
+        () -> {
+          if (!wasUnavailable.getAndSet(true)) {
+            report(
+                InstanceStatus.CONNECTING,
+                "The database has failed over, restarted or been restored.");
+          }
+        };
+    databases.data().membership().beforeSwitch(reportSwitch);
+    databases.catalog().membership().beforeSwitch(reportSwitch);
     int checksWithoutSchema = 0;
     String reportedRefusal = null;
     Set<TableId> announced = Set.of();
@@ -228,12 +240,12 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
         }
       } else {
         String refusal = databases.refusal().orElse(null);
-        if (wasUnavailable || !Objects.equals(refusal, reportedRefusal)) {
+        if (wasUnavailable.get() || !Objects.equals(refusal, reportedRefusal)) {
           report(InstanceStatus.SERVING, refusal);
         }
         reportedRefusal = refusal;
       }
-      wasUnavailable = outage != null;
+      wasUnavailable.set(outage != null);
       checksWithoutSchema =
           outage != null && outage.isSchemaMissing() ? checksWithoutSchema + 1 : 0;
       if (databases.catalog().membership().pollNotification()) {

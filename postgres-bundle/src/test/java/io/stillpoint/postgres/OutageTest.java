@@ -25,6 +25,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.fixtures.postgres.ReplicatedPair;
 import io.stillpoint.fixtures.postgres.RestartableServer;
 import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.database.Database;
@@ -105,6 +106,19 @@ class OutageTest {
           storage.delete(table.id(), defaultDeadline());
         }
       }
+    }
+  }
+
+  /** The former primary keeps running, so no health check fails. */
+  @Test
+  @Tag("BKP-12")
+  void reportsFailoverThatCausesNoOutage() throws Exception {
+    try (ReplicatedPair pair = ReplicatedPair.startSynchronous();
+        RunningInstance running = RunningInstance.serving(TestAddresses.of(pair))) {
+      pair.promote();
+
+      running.await(InstanceStatus.CONNECTING);
+      running.await(InstanceStatus.SERVING);
     }
   }
 

@@ -1,8 +1,12 @@
 package io.stillpoint.postgres;
 
+import io.stillpoint.fixtures.postgres.ReplicatedPair;
 import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.database.Address;
+import io.stillpoint.postgres.database.Address.Host;
+import io.stillpoint.postgres.database.SessionLease;
 import io.stillpoint.support.config.SecretReference;
+import java.util.List;
 
 /** The addresses at which the backend reaches the databases of test servers. */
 public final class TestAddresses {
@@ -16,6 +20,24 @@ public final class TestAddresses {
   /** Returns the address of a database behind another port, such as a proxy's. */
   public static Address of(int port, String database) {
     return of(port, database, "postgres");
+  }
+
+  /** Returns the address of both hosts of a pair, for the superuser. */
+  public static Address of(ReplicatedPair pair) {
+    List<Host> hosts =
+        List.of(
+            new Host("localhost", pair.primary().port()),
+            new Host("localhost", pair.standby().port()));
+    return new Address(
+        hosts,
+        "postgres",
+        "postgres",
+        SecretReference.NONE,
+        "stillpoint",
+        "disable",
+        "",
+        "",
+        SessionLease.DEFAULT);
   }
 
   public static Address of(int port, String database, String role) {

@@ -63,6 +63,7 @@ public final class MembershipLock implements AutoCloseable {
   private final AtomicBoolean notifyRequested = new AtomicBoolean();
   private final AtomicBoolean notified = new AtomicBoolean();
   private @Nullable Connection connection;
+  private volatile Runnable beforeSwitch = () -> {};
   private volatile Optional<String> loginFailure = Optional.empty();
 
   /** Keeps the lock while the instance's thread is held up, as by its other database. */
@@ -112,6 +113,11 @@ public final class MembershipLock implements AutoCloseable {
     membership.refresh();
     membership.followLogin();
     return membership;
+  }
+
+  /** Sets what a refresh runs before calls can reach another database, as after a failover. */
+  public void beforeSwitch(Runnable action) {
+    beforeSwitch = action;
   }
 
   /** Requests that the next refresh tell the other servers to check for work. Does not block. */
@@ -261,6 +267,7 @@ public final class MembershipLock implements AutoCloseable {
       if (!identity.equals(joinedIdentity)) {
         // Joining can take long, or fail. The earlier database must not serve meanwhile.
         factory.restrictPool(null);
+        beforeSwitch.run();
       }
       watch.prepareToCommit(candidate);
       statement.execute("SET lock_timeout = 3000; " + Migrations.preventUpgrades(address));

@@ -2,12 +2,15 @@ package io.stillpoint.backup;
 
 import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.backup.continuous.RecoveryWindow;
@@ -53,6 +56,7 @@ class IdleTableTest extends DeploymentsFixture {
 
   private final AtomicInteger calls = new AtomicInteger();
 
+  private final AtomicInteger checkpointReads = new AtomicInteger();
   private final AtomicInteger noticeCommits = new AtomicInteger();
 
   /** Runs before each commit of an item. */
@@ -67,6 +71,12 @@ class IdleTableTest extends DeploymentsFixture {
   private BackupServer server;
 
   private Object onRead(Object[] arguments, Supplier<Object> call) {
+    if (((ReadKey) ((List<?>) arguments[1]).get(0))
+        .key()
+        .partition()
+        .equals(Bytes.utf8("archive"))) {
+      checkpointReads.incrementAndGet();
+    }
     TableRevision first = (TableRevision) ((List<?>) arguments[0]).get(0);
     if (!first.table().equals(SystemTables.STAMPS.id())) {
       calls.incrementAndGet();
@@ -248,6 +258,18 @@ class IdleTableTest extends DeploymentsFixture {
 
     server.engine.clock.advanceUntil(
         "the archive has a branch", () -> server.service.continuous().archiveFolders().size() == 2);
+  }
+
+  /** The heartbeat compares only one archive at a time, which is slow if there are many. */
+  @Test
+  @Tag("BKP-12")
+  void comparesEveryArchiveWithItsTableAfterFailover() {
+    int before = checkpointReads.get();
+
+    TestEngine.reconnect(server.engine.backends, "local");
+
+    awaitRestorable(Duration.ofSeconds(15));
+    assertTrue(checkpointReads.get() > before, "[BKP-12/woken]");
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.changelog.Chunk;
 import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.changelog.LogRecord;
+import io.stillpoint.engine.time.ServingPeriod;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
@@ -60,6 +61,10 @@ final class ArchivePass {
   private final List<ItemVersion> items = new ArrayList<>();
   private final List<ItemVersion> changes = new ArrayList<>();
   private final List<CompletionStage<Void>> uploads = new ArrayList<>();
+
+  /** The periods in which items were read. A swap or an update can add a second one. */
+  private final List<ServingPeriod> periods = new ArrayList<>();
+
   private int fullLogFiles;
   private TableDefinition table;
   private @Nullable EntryKey cursor;
@@ -130,6 +135,8 @@ final class ArchivePass {
         current.isCopying() ? withLog(log -> copy(log, maxItems, started)) : current.ready();
     // Before the store is called, so that a rollback of the copied items takes this end too.
     LogEnd end = withLog(this::sequence);
+    // An earlier failover would have left no trace in the log.
+    periods.forEach(ServingPeriod::requireUnbroken);
     FileChain base = current.base().append(store::put, archive.dataFolder(), items);
     cycles.add(
         new Cycle(current.started(), ready, base, appendLog(current.log(), end, maxLogFiles)));
@@ -211,6 +218,7 @@ final class ArchivePass {
    * Instant#MAX} if another pass must continue it.
    */
   private Instant copy(ChangeLog log, int maxItems, long started) {
+    periods.add(logs.servingPeriod(log));
     Deadline until = Deadline.after(SLICE);
     try {
       while (!copied && oldItems < maxItems && ItemVersion.hasRoom(items) && !until.hasPassed()) {

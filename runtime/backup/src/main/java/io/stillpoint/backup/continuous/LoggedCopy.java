@@ -26,6 +26,7 @@ import io.stillpoint.engine.changelog.Bookmark;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.changelog.Chunk;
 import io.stillpoint.engine.feature.FeatureHost;
+import io.stillpoint.engine.time.ServingPeriod;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
@@ -261,6 +262,7 @@ public final class LoggedCopy implements AutoCloseable {
   }
 
   private Scanned scan(ChangeLog log, Items from, Throttle throttle, Deadline until) {
+    ServingPeriod period = host.changeLogs().servingPeriod(log);
     // A swap may have changed the scan order. Staging an item twice is harmless.
     EntryKey cursor = scanOrderSince(log) == from.scanOrderSince() ? from.cursor() : null;
     List<ItemVersion> versions = new ArrayList<>();
@@ -285,8 +287,9 @@ public final class LoggedCopy implements AutoCloseable {
         && ItemVersion.hasRoom(versions)
         && !until.hasPassed()
         && throttle.delay().isZero());
-    return new Scanned(
-        versions, extend(from.pinned(), log), cursor, scanOrderSince(log), page.more());
+    Pinned extended = extend(from.pinned(), log);
+    period.requireUnbroken();
+    return new Scanned(versions, extended, cursor, scanOrderSince(log), page.more());
   }
 
   private CopyState stageChanges(Changes from) {

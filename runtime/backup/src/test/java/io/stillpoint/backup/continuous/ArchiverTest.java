@@ -48,6 +48,7 @@ import io.stillpoint.engine.item.write.WriteCommitter;
 import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.engine.testing.Waits;
@@ -503,6 +504,26 @@ class ArchiverTest {
             throw new TransientException("The primary has failed");
           }
         };
+
+    assertRestores(archive());
+  }
+
+  @Test
+  @Tag("BKP-12")
+  void omitsWriteThatIsLostInFailoverThatFailsNoCall() {
+    archiver.runPass();
+    Runnable rollBack = dump();
+    write(0, "lost");
+    beforeRange =
+        request -> {
+          if (request.space() == Spaces.PENDING) {
+            beforeRange = later -> {};
+            rollBack.run();
+            TestEngine.reconnect(backends, "local");
+          }
+        };
+
+    assertThrows(TransientException.class, archiver::runPass, "[BKP-12/reconnected]");
 
     assertRestores(archive());
   }

@@ -40,6 +40,14 @@ final class ArchiveMutants {
                 "OPS-18/restored")
             .edit("catalog/WriteNotices.java", "isCovered(Duration.ZERO)", "!tables.isEmpty()"),
         Mutant.ofEngine(
+                "keeps items that were copied before a failover",
+                ARCHIVE + "omitsWriteThatIsLostInFailoverThatFailsNoCall",
+                "BKP-12/reconnected")
+            .edit(
+                "backup/continuous/ArchivePass.java",
+                "periods.forEach(ServingPeriod::requireUnbroken);",
+                ""),
+        Mutant.ofEngine(
                 "claims a time that is not archived",
                 ARCHIVE + "claimsOnlyWhatStoreHoldsAndLosesNothingInOutage",
                 "DDB-6/latest")

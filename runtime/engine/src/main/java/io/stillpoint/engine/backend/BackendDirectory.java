@@ -5,6 +5,7 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.engine.time.ServingPeriod;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
@@ -117,6 +118,19 @@ public final class BackendDirectory {
     try (Lease<StorageEngine> lease = lease(instance)) {
       return lease.service();
     }
+  }
+
+  /**
+   * Returns the current period of an instance.
+   *
+   * @throws ServiceException SERVICE_UNAVAILABLE if the instance has no storage service
+   */
+  public ServingPeriod servingPeriod(String instance) {
+    Registration<StorageEngine> current = services.storage(instance);
+    if (current == null) {
+      throw notRunning(instance);
+    }
+    return current.period();
   }
 
   /**

@@ -348,6 +348,7 @@ public final class BackendServices {
         continue;
       }
       registration.gate().close();
+      registration.period().end();
       onRemoved.accept(registration);
       entry.getValue().updateBulkheadLimit();
       notifyListeners(entry.getKey());

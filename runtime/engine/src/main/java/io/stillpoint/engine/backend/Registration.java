@@ -2,6 +2,7 @@ package io.stillpoint.engine.backend;
 
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.engine.backend.InstanceAdmission.Obstacle;
+import io.stillpoint.engine.time.ServingPeriod;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ final class Registration<S> {
   private final S guarded;
   private final Gate gate;
   private volatile InstanceProperties properties;
+  private volatile ServingPeriod period = new ServingPeriod();
   private volatile Verdict verdict;
   private volatile @Nullable String rejection;
   private volatile @Nullable Obstacle obstacle;
@@ -63,6 +65,10 @@ final class Registration<S> {
     return guarded;
   }
 
+  ServingPeriod period() {
+    return period;
+  }
+
   Gate gate() {
     return gate;
   }
@@ -100,6 +106,10 @@ final class Registration<S> {
   }
 
   synchronized void update(InstanceProperties newProperties, @Nullable String newRejection) {
+    if (newProperties.status() != properties.status()) {
+      period.end();
+      period = new ServingPeriod();
+    }
     properties = newProperties;
     rejection = newRejection;
     obstacle = null;

@@ -20,6 +20,7 @@ import io.stillpoint.engine.job.TablePoller;
 import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.engine.time.ServingPeriod;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.StreamDefinition;
@@ -88,6 +89,11 @@ public final class ChangeLogs implements AutoCloseable {
             "sequencer",
             table -> table.setting(ChangeLogSettings.SETTING).isPresent(),
             Maintenance::new);
+  }
+
+  /** Returns the current period of a log's instance. Does not block. */
+  public ServingPeriod servingPeriod(ChangeLog log) {
+    return backends.servingPeriod(log.table().instance());
   }
 
   public Sequencer sequencer() {

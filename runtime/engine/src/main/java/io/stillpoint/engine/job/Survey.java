@@ -12,8 +12,8 @@ import java.util.List;
  * @param nanoTime the same moment by the monotonic clock
  * @param tables the copies that serve or are sealed
  * @param notices which tables are or were written to
- * @param gapless whether the previous survey was recent, on the same timeline, and by a clock that
- *     has not been set since. Otherwise any table may have work
+ * @param gapless whether the previous survey was recent, in the same serving period and timeline,
+ *     and by a clock that has not been set since. Otherwise any table may have work
  */
 record Survey(
     String instance,

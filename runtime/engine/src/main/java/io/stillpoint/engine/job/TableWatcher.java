@@ -15,6 +15,7 @@ import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.InstanceScheduler;
 import io.stillpoint.engine.time.Scheduler;
+import io.stillpoint.engine.time.ServingPeriod;
 import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
@@ -146,6 +147,7 @@ public final class TableWatcher implements AutoCloseable {
     private final AtomicBoolean closeScheduled = new AtomicBoolean();
     private volatile @Nullable TableRevision lastStamps;
     private @Nullable Survey last;
+    private @Nullable ServingPeriod lastPeriod;
     private @Nullable String lastTimeline;
 
     Surveyor(String instance) {
@@ -180,9 +182,11 @@ public final class TableWatcher implements AutoCloseable {
     private void run() {
       try {
         String timeline = knownTimelines.current(instance);
+        ServingPeriod period = backends.servingPeriod(instance);
         Survey survey = read(Objects.equals(timeline, lastTimeline));
         pollers.forEach(poller -> poller.onSurvey(survey));
         last = survey;
+        lastPeriod = period;
         lastTimeline = timeline;
       } catch (StorageException | ServiceException e) {
         LOG.debug("Cannot survey the tables of instance '{}': {}", instance, e.getMessage());
@@ -222,7 +226,7 @@ public final class TableWatcher implements AutoCloseable {
 
     /** Measures from the start of the last survey to the end of this one. */
     private boolean followsLast() {
-      if (last == null) {
+      if (last == null || lastPeriod == null || lastPeriod.hasEnded()) {
         return false;
       }
       Duration gap = Duration.ofNanos(clock.nanoTime() - last.nanoTime());

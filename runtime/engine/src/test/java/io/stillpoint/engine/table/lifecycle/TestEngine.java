@@ -9,6 +9,7 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
@@ -168,6 +169,16 @@ public final class TestEngine implements AutoCloseable {
     }
     backends.services().addCoordination(coordination, properties(instance));
     backends.services().addStorage(storage, properties);
+  }
+
+  /** Reports what a backend does when it follows a failover. */
+  public static void reconnect(BackendDirectory backends, String instance) {
+    Map<String, Object> connecting = properties(instance);
+    connecting.put(BackendProperties.STATUS, "CONNECTING");
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      backends.services().updateStorage(lease.unguarded(), connecting);
+      backends.services().updateStorage(lease.unguarded(), properties(instance));
+    }
   }
 
   public static Map<String, Object> properties(String instance) {
