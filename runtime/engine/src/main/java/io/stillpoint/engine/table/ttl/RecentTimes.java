@@ -28,10 +28,18 @@ final class RecentTimes {
 
   private Countdown fullDue;
 
-  /** The earliest epoch second that failed reads have missed, or the largest long. */
-  private long missedFrom = Long.MAX_VALUE;
+  private Gap gap = new Gap.None();
 
-  private boolean returningToMissed;
+  /** The times that failed reads have missed. */
+  private sealed interface Gap {
+    record None() implements Gap {}
+
+    /** Reads have failed for the times from an epoch second on. */
+    record Open(long from) implements Gap {}
+
+    /** Reads succeed again, and the next pass returns to the missed times. */
+    record Closing() implements Gap {}
+  }
 
   RecentTimes(EngineClock clock) {
     this.clock = clock;
@@ -59,16 +67,16 @@ final class RecentTimes {
 
   void endPass(SpanScan scan) {
     fullFrom = Math.min(fullFrom, scan.oldestUndeleted());
-    if (returningToMissed) {
-      returningToMissed = false;
-      missedFrom = Long.MAX_VALUE;
+    if (gap instanceof Gap.Closing) {
+      gap = new Gap.None();
     } else if (scan.hasFailedRead()) {
-      missedFrom = Math.min(missedFrom, scan.span().from());
-    } else if (missedFrom != Long.MAX_VALUE) {
-      returningToMissed = true;
-      fullFrom = Math.min(fullFrom, missedFrom);
+      long from = scan.span().from();
+      gap = new Gap.Open(gap instanceof Gap.Open open ? Math.min(open.from(), from) : from);
+    } else if (gap instanceof Gap.Open open) {
+      gap = new Gap.Closing();
+      fullFrom = Math.min(fullFrom, open.from());
     }
-    if (returningToMissed || scan.deleted() == 0 || scan.hasFailed()) {
+    if (gap instanceof Gap.Closing || scan.deleted() == 0 || scan.hasFailed()) {
       fullDue = clock.after(Duration.ZERO);
     }
   }
