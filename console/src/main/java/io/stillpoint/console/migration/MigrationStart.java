@@ -11,9 +11,6 @@ import io.stillpoint.console.job.JobDisplay;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
-import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.admin.JobSummary;
-import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.migration.admin.Migrations;
 import io.stillpoint.migration.admin.Migrations.Plan;
@@ -24,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -46,7 +42,6 @@ import picocli.CommandLine.Parameters;
     })
 public final class MigrationStart extends ShellCommand {
   @Reference volatile Optional<Migrations> migrationService;
-  @Reference volatile Optional<Jobs> jobService;
   @Reference volatile Optional<SharedConfiguration> configurationService;
 
   @Parameters(arity = "1..*", paramLabel = "NAME", description = "The tables to copy.")
@@ -147,21 +142,8 @@ public final class MigrationStart extends ShellCommand {
         dryRun
             ? "Nothing blocks the migration. Start it without --dry-run."
             : "Started. Follow it with migration:status --wait."
-                + JobDisplay.nameIds(jobsOf(plans));
+                + JobDisplay.nameIds(plans.stream().flatMap(plan -> plan.job().stream()));
     return output.isJson() ? report : report + "\n" + next;
-  }
-
-  private Stream<String> jobsOf(List<Plan> plans) {
-    try {
-      return jobService.map(Jobs::list).orElse(List.of()).stream()
-          .filter(job -> job.kind().equals("migration") && !job.finished())
-          .filter(job -> job.account().equals(account.id()))
-          .filter(job -> plans.stream().anyMatch(plan -> plan.table().equals(job.table())))
-          .map(JobSummary::id);
-    } catch (AdminException e) {
-      // The migrations have started, so the command must not fail.
-      return Stream.empty();
-    }
   }
 
   private static String format(List<Plan> plans) {

@@ -122,20 +122,18 @@ final class MigrationJobs implements JobKind, AutoCloseable {
     }
   }
 
-  /** Returns the tables of the unfinished jobs. Blocks. */
-  List<Target> targets() {
+  /** Returns the unfinished jobs. Blocks. */
+  List<Job> unfinished() {
     return context
         .host()
         .metadata()
-        .call((store, deadline) -> store.jobs().unfinished(QUEUE, MAX_JOBS, deadline))
-        .stream()
-        .map(Target::of)
-        .toList();
+        .call((store, deadline) -> store.jobs().unfinished(QUEUE, MAX_JOBS, deadline));
   }
 
   private List<SensitiveRecord> sources() {
     List<SensitiveRecord> sources = new ArrayList<>();
-    for (Target target : targets()) {
+    for (Job job : unfinished()) {
+      Target target = Target.of(job);
       try {
         target
             .locate(context)

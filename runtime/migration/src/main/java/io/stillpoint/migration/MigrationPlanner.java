@@ -93,10 +93,13 @@ record MigrationPlanner(MigrationContext context, Request request) {
         estimate.readUnits(),
         estimate.duration(),
         List.copyOf(probe.settings().notes),
-        blocker);
+        blocker,
+        Optional.empty());
   }
 
   private static Blocked blockedWithoutEstimate(String table, String reason) {
-    return new Blocked(new Plan(table, "", 0, 0, 0, Duration.ZERO, List.of(), Optional.of(reason)));
+    return new Blocked(
+        new Plan(
+            table, "", 0, 0, 0, Duration.ZERO, List.of(), Optional.of(reason), Optional.empty()));
   }
 }

@@ -4,6 +4,7 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.backend.OptionalBundle;
@@ -31,7 +32,9 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -118,13 +121,21 @@ public final class MigrationService implements Migrations, AutoCloseable {
         throw new AdminException("Cannot create '" + table.plan().table() + "': " + e.getMessage());
       }
     }
-    await(() -> created.stream().allMatch(name -> isListed(request.account(), name)));
-    return plans;
+    Map<TableId, String> jobIds = new HashMap<>();
+    await(
+        () -> {
+          jobs.unfinished().forEach(job -> jobIds.put(Target.of(job).id(), job.id()));
+          return tables.stream()
+              .map(Ready::copy)
+              .allMatch(copy -> jobIds.containsKey(copy.id()) && serves(copy));
+        });
+    return tables.stream()
+        .map(table -> table.plan().withJob(Optional.ofNullable(jobIds.get(table.copy().id()))))
+        .toList();
   }
 
-  private boolean isListed(String account, String table) {
-    return context.locate(account, table).filter(LocatedTable::serves).isPresent()
-        && jobs.targets().stream().anyMatch(job -> job.name().equals(table));
+  private boolean serves(TableDefinition copy) {
+    return context.locate(copy.account(), copy.name()).filter(LocatedTable::serves).isPresent();
   }
 
   /** Gives a command some time to show its effect, and returns whether it did. */

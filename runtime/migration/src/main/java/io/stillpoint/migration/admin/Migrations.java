@@ -49,6 +49,7 @@ public interface Migrations {
    * @param readUnits the read capacity units that one scan of the source consumes
    * @param notes what will not be carried over
    * @param blocker why the migration cannot start, or empty
+   * @param job the ID of the job that {@link #start} has queued, or empty
    */
   record Plan(
       String table,
@@ -58,7 +59,12 @@ public interface Migrations {
       long readUnits,
       Duration time,
       List<String> notes,
-      Optional<String> blocker) {}
+      Optional<String> blocker,
+      Optional<String> job) {
+    public Plan withJob(Optional<String> id) {
+      return new Plan(table, instance, items, bytes, readUnits, time, notes, blocker, id);
+    }
+  }
 
   /** What a migration is doing. */
   enum State implements JobState {
