@@ -126,6 +126,13 @@ record DeclarationRestore(
         : new Step(subject, Action.SKIP, details, Optional.of(NOT_CHOSEN));
   }
 
+  /** Returns what {@link #restoreConfiguration} would restore. */
+  List<Declaration> pending(Plan plan) {
+    return plan.declared().declarations().stream()
+        .filter(saved -> step(saved).action() == Action.RESTORE)
+        .toList();
+  }
+
   /**
    * Restores the chosen instances, and then the settings, which may name them. A failure ends the
    * command, or tables would go to the wrong instance.

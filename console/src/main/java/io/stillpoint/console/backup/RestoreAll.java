@@ -12,6 +12,7 @@ import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.ProgressReporter;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.JobSummary;
 import java.nio.file.Path;
@@ -112,6 +113,10 @@ final class RestoreAll {
     DisasterRecovery recovery = require(service);
     var request = new DisasterRecovery.Request(deployment, instance, masterKey, deleted, sources);
     Plan plan = recovery.plan(request);
+    List<Declaration> pending = declarations.pending(plan);
+    if (!pending.isEmpty()) {
+      plan = recovery.plan(request, pending);
+    }
     Report report = Report.of(plan, declarations);
     if (plan.tables().isEmpty() && plan.keys().isEmpty() && formatDeclarations(report).isEmpty()) {
       throw CommandException.failed(

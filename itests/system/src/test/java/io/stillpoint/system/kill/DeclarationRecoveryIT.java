@@ -121,6 +121,9 @@ class DeclarationRecoveryIT {
 
   @Test
   void restoresChosenDeclarationsAndTriggersOnce() {
+    String plan = admin.shell("backup:restore", "--all", "--declare=all", lostKey());
+    assertTrue(plan.lines().anyMatch(row -> row.matches(".* Orders +restore .* extra\\b.*")), plan);
+
     admin.shell("backup:restore", "--all", "--yes", "--declare=all", lostKey());
     admin.shell("backup:restore", "--all", "--yes", "--declare=all", lostKey());
 

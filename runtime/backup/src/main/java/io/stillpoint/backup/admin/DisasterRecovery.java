@@ -149,7 +149,12 @@ public interface DisasterRecovery {
       @Nullable String instance);
 
   /** Compares the store with this server, and changes nothing. */
-  Plan plan(Request request);
+  default Plan plan(Request request) {
+    return plan(request, List.of());
+  }
+
+  /** Like {@link #plan(Request)}, for a caller that restores declarations before {@link #start}. */
+  Plan plan(Request request, List<Declaration> pending);
 
   /** Starts the restores of the plan, and restores its keys. Replaces nothing; may be repeated. */
   Plan start(Request request);

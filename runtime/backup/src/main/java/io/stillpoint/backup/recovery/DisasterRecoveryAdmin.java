@@ -11,6 +11,7 @@ import io.stillpoint.backup.request.BackupOperations;
 import io.stillpoint.engine.access.KeyRecovery;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.deployment.signed.RecordEvidence;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.feature.FeatureHost;
@@ -118,22 +119,23 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
   }
 
   @Override
-  public Plan plan(Request request) {
-    return AdminErrors.translate(STATUS_COMMAND, () -> run(request, Mode.DRY_RUN));
+  public Plan plan(Request request, List<Declaration> pending) {
+    return AdminErrors.translate(STATUS_COMMAND, () -> run(request, pending, Mode.DRY_RUN));
   }
 
   @Override
   public Plan start(Request request) {
-    return AdminErrors.translate(STATUS_COMMAND, () -> run(request, Mode.APPLY));
+    return AdminErrors.translate(STATUS_COMMAND, () -> run(request, List.of(), Mode.APPLY));
   }
 
-  private Plan run(Request request, Mode mode) {
+  private Plan run(Request request, List<Declaration> pending, Mode mode) {
     SourceSelector selector = new SourceSelector(service, host, request);
     // A wrong master key must fail before anything has changed.
     List<KeyStep> keySteps = recoverKeys(selector, request, Mode.DRY_RUN);
     Declared declared =
         declarations.read(selector.state(), selector.deletedAccess(), request.masterKey());
-    var context = new TableRecovery.Context(service, operations, tables, selector, request);
+    var context =
+        new TableRecovery.Context(service, operations, tables, selector, request, pending);
     List<TableStep> tableSteps = new ArrayList<>();
     for (SourceSelector.Choice choice : selector.choices()) {
       tableSteps.add(new TableRecovery(context, choice).run(mode));

@@ -14,6 +14,7 @@ import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.request.BackupAdmin;
 import io.stillpoint.backup.request.BackupOperations;
 import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
@@ -29,6 +30,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.server.config.ServerKeys;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,13 +42,18 @@ import org.jspecify.annotations.Nullable;
  * table. Use it for one call, which blocks.
  */
 final class TableRecovery {
-  /** What the recoveries of all tables share. */
+  /**
+   * What the recoveries of all tables share.
+   *
+   * @param pending what will be declared between this dry run and the restore
+   */
   record Context(
       BackupService service,
       BackupOperations operations,
       TableOperations tables,
       SourceSelector selector,
-      DisasterRecovery.Request request) {}
+      DisasterRecovery.Request request,
+      List<Declaration> pending) {}
 
   private final Context context;
   private final SourceSelector selector;
@@ -219,20 +226,37 @@ final class TableRecovery {
 
   /**
    * Returns the instance that the operator has named, or else the table's former one, or else the
-   * configured placement. Adds a note if the former instance cannot take the table.
+   * configured placement. Adds a note if the former instance cannot take the table. Returns an
+   * empty string if settings that are not restored yet will decide.
    */
   private String place(List<String> notes) {
-    String name = choice.table().name();
     String requested = context.request().instance();
+    if (requested != null) {
+      return placeOn(requested);
+    }
     SavedState.Table saved = choice.saved();
-    if (requested == null && saved != null) {
+    if (saved != null) {
       try {
-        return context.tables().place(name, saved.instance(), TableData.defaultDeadline());
+        return placeOn(saved.instance());
       } catch (ServiceException e) {
         notes.add("It was on '" + saved.instance() + "', which is not available here.");
       }
     }
-    return context.tables().place(name, requested, TableData.defaultDeadline());
+    if (isPending(Declaration.Settings.keyOf(ServerKeys.PID))) {
+      notes.add("Its instance depends on the settings that are restored first.");
+      return "";
+    }
+    return context.tables().place(choice.table().name(), null, TableData.defaultDeadline());
+  }
+
+  private String placeOn(String wanted) {
+    return isPending(Declaration.Instance.keyOf(wanted))
+        ? wanted
+        : context.tables().place(choice.table().name(), wanted, TableData.defaultDeadline());
+  }
+
+  private boolean isPending(String key) {
+    return context.pending().stream().anyMatch(declaration -> declaration.key().equals(key));
   }
 
   /** Returns the definition of the new table, which records where it comes from. */
