@@ -62,11 +62,11 @@ class LateServerIT {
     Path bad = jar("9.0.0", 1, DefectiveComponent.THROWS);
     Path fixed = BundleJar.forNextPostgresSchema(jar("9.0.1", 1, ""));
     assertOutput(first.shell(UPGRADE + bad), "planted defect");
+    AppendingLoad.createTable(second, "before");
     TestServer.execute(
         deployment.home,
         "INSERT INTO stillpoint.migrations SELECT max(version) + 1, now() FROM stillpoint.migrations");
-    // The old version notices the schema only when it reconnects.
-    AppendingLoad.createTable(second, "before");
+    // The old version notices the schema when it reconnects.
     TestServer.execute(
         "postgres",
         "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '%s'"
