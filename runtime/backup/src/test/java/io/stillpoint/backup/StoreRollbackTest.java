@@ -23,6 +23,8 @@ import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.json.JsonFields;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -187,6 +189,46 @@ class StoreRollbackTest extends DeploymentsFixture {
     assertWaits(next);
 
     assertEquals(Set.of(kept), TestKeys.usable(next.keys));
+  }
+
+  @Test
+  void appliesSavedDeletionAfterRotationThatRestoreHasUndone() throws IOException {
+    TestKeys.records(first.keys).update(record -> record.withTrigger("deleted", "{}"));
+    Path dump = dump();
+    Files.copy(
+        folder.resolve("first/keys/master.key"),
+        Files.createDirectories(folder.resolve("next/keys")).resolve("master.key"));
+    first.keys.rotate(key -> List.of());
+    TestKeys.records(first.keys).update(record -> record.withoutTriggers());
+    saveAndLose(first);
+    BackupServer next = startOn("next", dump);
+
+    assertWaits(next);
+
+    assertEquals(Map.of(), TestKeys.records(next.keys).read().content().triggers());
+  }
+
+  @Test
+  void ignoresRevocationThatAWriterOfTheStoreHasForged() {
+    String kept = key(first, "kept");
+    String revoked = key(first, "revoked");
+    first.keys.revoke(revoked);
+    first.saver.run();
+    BackupStore store = first.service.stores().store();
+    String file = "deployments/" + first.service.deployment() + ".json";
+    String genuine = store.get(file).orElseThrow().utf8();
+    String content =
+        ((Json.Str) JsonFields.parse(Bytes.utf8(genuine)).object().get("content")).value();
+    String checksum = Bytes.utf8(content.replace(revoked, kept)).sha256().hex();
+    store.put(
+        file,
+        Bytes.utf8(
+            genuine.replace(revoked, kept).replace(Bytes.utf8(content).sha256().hex(), checksum)));
+
+    first.saver.run();
+    first.keys.refresh();
+
+    assertEquals(Set.of(kept), TestKeys.usable(first.keys), "[BKP-12/forged]");
   }
 
   @Test

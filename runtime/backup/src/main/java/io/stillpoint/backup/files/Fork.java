@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Fork(Set<String> folders, @Nullable SavedState state) {
   private static final String SUFFIX = ".fork";
-  private static final int FORMAT = 2;
+  private static final int FORMAT = 3;
 
   static final RecordCodec<Fork> CODEC =
       RecordCodec.checksummed(

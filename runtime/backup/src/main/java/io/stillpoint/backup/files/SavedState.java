@@ -18,6 +18,7 @@ import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.codec.UnreadableRecordException;
+import io.stillpoint.engine.deployment.signed.SavedWithdrawals;
 import io.stillpoint.format.table.TableDefinition;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * @param deployment identifies the metadata store, so that a new one never replaces this state
  * @param time the tables and keys were read after this time
  * @param keys the stored rows of the active access keys, by name; their secrets are encrypted
- * @param revoked the IDs of all revoked keys. {@code record} has them too, but is empty until the
- *     deployment record has its first revision
+ * @param withdrawals all revocations and deletions. {@code record} has them too, but may be absent,
+ *     or signed with a master key that the reader lacks
  * @param abandonedTimelines the IDs of the timelines that its instances have left for another
  *     branch
  * @param supersededTimelines the IDs of all timelines of its instances but the current ones
@@ -49,14 +50,14 @@ public record SavedState(
     Instant time,
     List<Table> tables,
     Map<String, String> keys,
-    Set<String> revoked,
+    SavedWithdrawals withdrawals,
     Set<String> abandonedTimelines,
     Set<String> supersededTimelines,
     Map<String, String> declarations,
     Optional<String> record) {
   static final String ROOT = StoredRecords.DEPLOYMENTS;
   private static final String SUFFIX = ".json";
-  private static final int FORMAT = 2;
+  private static final int FORMAT = 3;
   private static final FieldType<Set<String>> IDS = setOf(TEXT);
 
   /** The files do not name their deployment. */
@@ -196,7 +197,7 @@ public record SavedState(
         time,
         tables,
         keys,
-        revoked,
+        withdrawals,
         abandonedTimelines,
         supersededTimelines,
         declarations,
@@ -209,7 +210,7 @@ public record SavedState(
         newTime,
         tables,
         keys,
-        revoked,
+        withdrawals,
         abandonedTimelines,
         supersededTimelines,
         declarations,
@@ -228,7 +229,7 @@ public record SavedState(
             fields.required("time", ISO_TIME, SavedState::time),
             fields.required("tables", listOf(objectOf(Table.LAYOUT)), SavedState::tables),
             fields.required("keys", mapOf(TEXT), SavedState::keys),
-            fields.required("revoked", IDS, SavedState::revoked),
+            fields.inline(SavedWithdrawals.LAYOUT, SavedState::withdrawals),
             fields.required("abandonedTimelines", IDS, SavedState::abandonedTimelines),
             fields.required("supersededTimelines", IDS, SavedState::supersededTimelines),
             fields.required("declarations", mapOf(TEXT), SavedState::declarations),

@@ -4,7 +4,6 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.admin.DisasterRecovery;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.deployment.signed.RecordEvidence;
 import io.stillpoint.engine.deployment.signed.Withdrawal;
 import io.stillpoint.format.table.RestoreSummary;
 import java.time.temporal.ChronoUnit;
@@ -52,7 +51,7 @@ record Deployments(List<SavedState> states, String ownId) {
     // A key may have been restored to another deployment, and revoked there.
     Set<String> revoked = new HashSet<>();
     for (SavedState each : states) {
-      revoked.addAll(each.revoked());
+      each.withdrawals().unverified(Withdrawal.Kind.KEY).forEach(key -> revoked.add(key.id()));
     }
     return revoked;
   }
@@ -60,8 +59,7 @@ record Deployments(List<SavedState> states, String ownId) {
   /** Returns the deletions of roles and issuers in any deployment. */
   List<Withdrawal> deletedAccess() {
     return states.stream()
-        .flatMap(state -> state.record().stream())
-        .flatMap(text -> RecordEvidence.deletedAccess(text).stream())
+        .flatMap(state -> state.withdrawals().unverified(Withdrawal.Kind.ACCESS).stream())
         .toList();
   }
 

@@ -69,7 +69,7 @@ public final class SavedEvidence implements OutsideEvidence {
   }
 
   void learnFrom(SavedState saved) {
-    keys.mergeRevoked(saved.revoked());
+    records.offerWithdrawals(saved.withdrawals());
     saved.record().ifPresent(records::offer);
   }
 }

@@ -16,6 +16,7 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.signed.RecordEvidence;
+import io.stillpoint.engine.deployment.signed.SavedWithdrawals;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.Scheduler;
@@ -147,7 +148,7 @@ public final class StateSaver {
           .map(Fork::state)
           .ifPresent(
               lost -> {
-                keys.mergeRevoked(lost.revoked());
+                evidence.offerWithdrawals(lost.withdrawals());
                 keys.rememberLost(lost.keys());
               });
     }
@@ -171,7 +172,7 @@ public final class StateSaver {
       SavedState.requireReadable(store);
     }
     previous.ifPresent(savedEvidence::learnFrom);
-    Set<String> revoked = keys.mergeRevoked(Set.of());
+    SavedWithdrawals withdrawals = evidence.exportWithdrawals();
     KnownTimelines timelines = service.continuous().timelines();
     SavedState next =
         new SavedState(
@@ -179,7 +180,7 @@ public final class StateSaver {
             now,
             describeTables(rows, previous.map(SavedState::tables).orElse(List.of())),
             activeKeys,
-            revoked,
+            withdrawals,
             timelines.abandoned(previous.map(SavedState::abandonedTimelines).orElse(Set.of())),
             timelines.superseded(previous.map(SavedState::supersededTimelines).orElse(Set.of())),
             describeDeclarations()

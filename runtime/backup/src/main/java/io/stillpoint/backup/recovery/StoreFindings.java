@@ -132,7 +132,7 @@ public final class StoreFindings implements FindingSource {
     return verified
         ? ""
         : " The other history's deployment record is ignored, because another master key has signed"
-            + " it. Revoked operators and deleted triggers may be back. Check operator:list,"
+            + " it. Only its revocations and deletions apply. Check operator:list, role:list,"
             + " trigger:list, instance:list and setting:list.";
   }
 

@@ -39,6 +39,7 @@ import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.deployment.TestDeployment;
+import io.stillpoint.engine.deployment.signed.SavedWithdrawals;
 import io.stillpoint.engine.item.write.DeleteAction;
 import io.stillpoint.engine.item.write.ItemAction;
 import io.stillpoint.engine.item.write.ItemWriter;
@@ -301,6 +302,25 @@ class ArchiverTest {
 
   @Test
   @Tag("RT-12")
+  void keepsOnlyTheExpiredArchivesOfADeploymentWithLaterState() {
+    write(1, "expired");
+    String own = "deployments/" + archive().archive().deployment() + ".json";
+    BackupStore store = stores.store();
+    Instant muchLater = clock.instant().plus(Duration.ofDays(100));
+    Bytes later = Bytes.utf8("{\"format\":99}");
+    store.put("deployments/neighbor.json", later);
+    store.put(own, later);
+
+    ArchiveCleaner.clean(store, Set.of(), muchLater);
+    assertEquals(1, store.folders(Archive.ROOT, 3).size());
+
+    store.delete(own);
+    ArchiveCleaner.clean(store, Set.of(), muchLater);
+    assertEquals(List.of(), store.list(Archive.ROOT));
+  }
+
+  @Test
+  @Tag("RT-12")
   void keepsExpiredArchiveOfAnotherFormat() {
     write(1, "kept");
     String key = archive().archive().folder() + Archive.MANIFEST;
@@ -391,7 +411,7 @@ class ArchiverTest {
             archive.latest(),
             List.of(saved),
             Map.of(),
-            Set.of(),
+            new SavedWithdrawals(Set.of(), Set.of()),
             Set.of(),
             Set.of(),
             Map.of(),
@@ -406,7 +426,7 @@ class ArchiverTest {
             clock.instant(),
             List.of(saved),
             Map.of(),
-            Set.of(),
+            new SavedWithdrawals(Set.of(), Set.of()),
             Set.of(),
             Set.of(),
             Map.of(),

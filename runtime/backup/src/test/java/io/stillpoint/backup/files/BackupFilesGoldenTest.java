@@ -7,6 +7,8 @@ import static io.stillpoint.engine.codec.Golden.assertSameFields;
 import static io.stillpoint.engine.codec.Golden.day;
 
 import io.stillpoint.engine.codec.Golden;
+import io.stillpoint.engine.deployment.signed.SavedWithdrawals;
+import io.stillpoint.engine.deployment.signed.Withdrawal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,7 +71,8 @@ class BackupFilesGoldenTest {
             day(1),
             tables,
             keys,
-            Set.of("AK1", "AK2"),
+            new SavedWithdrawals(
+                Set.of(Withdrawal.ofKey("AK1"), Withdrawal.ofKey("AK2")), Set.of("mac")),
             Set.of("t1"),
             Set.of("t2"),
             Map.of("instance/main", "instance main of com.acme: host=db"),

@@ -30,6 +30,14 @@ final class BackupMutants {
                 "BKP-3/state")
             .edit("backup/WriteHandler.java", "if (mayBeRevived())", "if (false)"),
         Mutant.ofEngine(
+                "trusts the revocations of anyone who can write to the store",
+                TESTS + "StoreRollbackTest#ignoresRevocationThatAWriterOfTheStoreHasForged",
+                "BKP-12/forged")
+            .edit(
+                "deployment/signed/RecordEvidence.java",
+                "!Collections.disjoint(macsOf(saved.all()), saved.macs())",
+                "true"),
+        Mutant.ofEngine(
                 "trims a pinned log",
                 TESTS + "LoggedBackupTest#keepsLogBeyondItsRetention",
                 "BKP-11/pinned")
@@ -58,7 +66,7 @@ final class BackupMutants {
                 "recovers a key that another deployment has revoked",
                 TESTS + "DisasterRecoveryTest#restoresKeysExceptRevokedOnes",
                 "BKP-8/revoked")
-            .edit("backup/recovery/Deployments.java", "revoked.addAll(each.revoked());", ""),
+            .edit("backup/recovery/Deployments.java", "revoked.add(key.id())", "{}"),
         Mutant.ofEngine(
                 "recovers a role that another deployment has deleted",
                 TESTS + "DisasterRecoveryTest#leavesOutRoleThatLaterDeploymentDeleted",

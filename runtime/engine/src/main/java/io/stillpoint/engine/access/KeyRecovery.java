@@ -63,11 +63,6 @@ public final class KeyRecovery {
         .collect(Collectors.toMap(StoredKey::name, key -> key.encode().utf8()));
   }
 
-  /** Revokes the keys with the saved IDs, and returns all IDs that this server has seen revoked. */
-  public Set<String> mergeRevoked(Set<String> saved) {
-    return ring.addRevoked(saved);
-  }
-
   /**
    * Decides what to do with each saved key, by name. Restored secrets are encrypted under this
    * server's master key.

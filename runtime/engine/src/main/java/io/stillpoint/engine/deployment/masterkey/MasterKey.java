@@ -68,8 +68,13 @@ public final class MasterKey {
   }
 
   public StoredSignature sign(StoredSignature signature) {
+    return sign(Bytes.wrap(aes.getEncoded()), signature);
+  }
+
+  /** Signs as a master key would, but with another secret, which must not be empty. */
+  public static StoredSignature sign(Bytes secret, StoredSignature signature) {
     // A derived key, so that no key serves two algorithms.
-    byte[] key = hmac(aes.getEncoded(), Bytes.utf8("record signature"));
+    byte[] key = hmac(secret.array(), Bytes.utf8("record signature"));
     return signature.withMac(Bytes.wrap(hmac(key, signature.signedData())).hex());
   }
 

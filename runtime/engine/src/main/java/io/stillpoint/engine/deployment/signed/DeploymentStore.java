@@ -1,5 +1,6 @@
 package io.stillpoint.engine.deployment.signed;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.AdminException;
@@ -59,6 +60,7 @@ public final class DeploymentStore {
   private final AtomicLong repairs = new AtomicLong();
   private volatile Revision known;
   private volatile Optional<Refusal> refusal = Optional.empty();
+  private volatile Optional<Bytes> secret = Optional.empty();
   private volatile boolean reachable = true;
 
   @Activate
@@ -199,6 +201,7 @@ public final class DeploymentStore {
       report(found.get().message());
     }
     refusal = found;
+    secret = stored.secret();
     return stored;
   }
 
@@ -286,6 +289,9 @@ public final class DeploymentStore {
     try {
       if (isFromOtherDeployment()) {
         return;
+      }
+      if (stored.secret().isEmpty()) {
+        rows.addSecret();
       }
       Set<Withdrawal> shared = stored.withdrawn();
       withdrawn().stream()
@@ -434,6 +440,11 @@ public final class DeploymentStore {
     return copy.get();
   }
 
+  /** Returns the secret of {@link SavedWithdrawals} as it was last read. */
+  Optional<Bytes> secret() {
+    return secret;
+  }
+
   Optional<Refusal> lastRefusal() {
     return refusal;
   }
@@ -442,7 +453,7 @@ public final class DeploymentStore {
     return deploymentId.get(Deadline.after(TIMEOUT));
   }
 
-  private boolean isFromOtherDeployment() {
+  boolean isFromOtherDeployment() {
     return known.exists() && !copy.get().deployment().equals(deploymentId());
   }
 

@@ -14,9 +14,12 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -105,12 +108,38 @@ public final class RecordEvidence {
         .map(LocalCopy::content);
   }
 
-  /** Returns the deletions of roles and issuers in an exported text. They need no signature. */
-  public static List<Withdrawal> deletedAccess(String text) {
-    return verify(text, signature -> true).stream()
-        .flatMap(copy -> copy.content().withdrawn().stream())
-        .filter(each -> each.kind() == Withdrawal.Kind.ACCESS)
-        .toList();
+  /** Returns this server's withdrawals. A deployment can have some before it has a record. */
+  public SavedWithdrawals exportWithdrawals() {
+    LocalCopy local = store.localCopy();
+    Set<Withdrawal> all =
+        (store.isFromOtherDeployment() ? local.leavingDeployment() : local).withdrawn();
+    return new SavedWithdrawals(all, all.isEmpty() ? Set.of() : macsOf(all));
+  }
+
+  /** Applies exported withdrawals, unless they are forged or another deployment's. */
+  public void offerWithdrawals(SavedWithdrawals saved) {
+    if (!store.withdrawn().containsAll(saved.all())) {
+      store.refresh();
+      if (!Collections.disjoint(macsOf(saved.all()), saved.macs())) {
+        store.remember(saved.all());
+      }
+    }
+  }
+
+  private Set<String> macsOf(Set<Withdrawal> withdrawals) {
+    SensitiveRecord record =
+        new SensitiveRecord(
+            "withdrawals",
+            withdrawals.stream()
+                .map(Withdrawal::toString)
+                .sorted()
+                .collect(Collectors.joining("\n")));
+    StoredSignature unsigned =
+        new StoredSignature(store.deploymentId(), record.key(), record.digest(), "", 0);
+    Set<String> macs = new HashSet<>();
+    keys.readableKeys().forEach(key -> macs.add(key.sign(unsigned).mac()));
+    store.secret().ifPresent(secret -> macs.add(MasterKey.sign(secret, unsigned).mac()));
+    return macs;
   }
 
   private static MasterKey read(Path file) {

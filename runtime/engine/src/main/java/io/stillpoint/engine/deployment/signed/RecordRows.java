@@ -8,6 +8,7 @@ import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.SensitiveRecord;
+import io.stillpoint.engine.deployment.masterkey.MasterKey;
 import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
 import io.stillpoint.protocol.error.ServiceException;
 import java.util.List;
@@ -36,14 +37,20 @@ record RecordRows(Metadata metadata, RecordSignatures signatures) {
    */
   private static final String PENDING = "pending/";
 
+  private static final String SECRET = "secret";
   private static final Logger LOG = LoggerFactory.getLogger(RecordRows.class);
 
   /**
    * The rows as they were read. Nothing is verified.
    *
    * @param revision {@link Revision#NONE} without a row; empty if the row is unreadable
+   * @param secret authenticates only {@link SavedWithdrawals}
    */
-  record Stored(Optional<VersionedRow> row, Optional<Revision> revision, List<Withdrawal> pending) {
+  record Stored(
+      Optional<VersionedRow> row,
+      Optional<Revision> revision,
+      List<Withdrawal> pending,
+      Optional<Bytes> secret) {
     Set<Withdrawal> withdrawn() {
       return revision.orElse(Revision.NONE).content().without(pending).withdrawn();
     }
@@ -64,7 +71,11 @@ record RecordRows(Metadata metadata, RecordSignatures signatures) {
             .map(VersionedRow::key)
             .filter(key -> key.startsWith(PENDING))
             .flatMap(key -> Withdrawal.parse(key.substring(PENDING.length())).stream())
-            .toList());
+            .toList(),
+        rows.stream()
+            .filter(each -> each.key().equals(SECRET))
+            .map(each -> each.value().sha256())
+            .findAny());
   }
 
   private static Optional<Revision> decode(VersionedRow row) {
@@ -115,6 +126,10 @@ record RecordRows(Metadata metadata, RecordSignatures signatures) {
     } catch (StorageException | ServiceException e) {
       LOG.debug("An unused signature stays in the metadata store: {}", e.getMessage());
     }
+  }
+
+  void addSecret() {
+    metadata.add(COLLECTION, SECRET, Bytes.utf8(MasterKey.generate()));
   }
 
   void addPending(Withdrawal withdrawal) {
