@@ -3,9 +3,12 @@ package io.stillpoint.backup;
 import static io.stillpoint.backup.BackupServer.assertContains;
 import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.backup.admin.DisasterRecovery.Request;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.admin.AdminException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,6 +28,7 @@ class LaterFormatTest extends DeploymentsFixture {
 
   private BackupStore store;
   private BackupServer server;
+  private String lostId;
 
   @BeforeEach
   void fillStore() {
@@ -32,6 +36,7 @@ class LaterFormatTest extends DeploymentsFixture {
     createAndBackUp(lost, "Music", 2);
     createAndBackUp(lost, "Later", 1);
     store = lost.service.stores().store();
+    lostId = lost.service.deployment();
     saveAndLose(lost);
     MANIFESTS.forEach(key -> store.put(key, LATER));
     server = start("next");
@@ -54,6 +59,24 @@ class LaterFormatTest extends DeploymentsFixture {
     assertContains(REFUSAL, recover(server, ALL).toString());
     assertItems(2, server, "Music");
     server.awaitAbsent("Later");
+  }
+
+  @Test
+  void recoversOnlyNamedDeploymentBesideLaterOne() {
+    store.put("deployments/neighbor.json", LATER);
+
+    recover(server, new Request(lostId, null, null, false));
+
+    assertItems(2, server, "Music");
+    for (Request unsafe :
+        List.of(
+            ALL,
+            new Request("neighbor", null, null, false),
+            new Request(lostId, null, null, true))) {
+      assertContains(
+          "newer version",
+          assertThrows(AdminException.class, () -> server.recovery.plan(unsafe)).getMessage());
+    }
   }
 
   @Test

@@ -33,7 +33,8 @@ final class ArchiveCleaner {
   static void clean(BackupStore store, Set<String> active, Instant now) {
     // The recovery period of a lost deployment's tables stops at its last save.
     Map<TableId, Instant> lastSeen = new HashMap<>();
-    List<SavedState> states = SavedState.loadAll(store);
+    SavedState.All saved = SavedState.loadAll(store);
+    List<SavedState> states = saved.readable();
     for (SavedState state : states) {
       state.tables().forEach(table -> lastSeen.put(table.id(), state.time()));
     }
@@ -44,6 +45,7 @@ final class ArchiveCleaner {
         archive ->
             archive.isExpired(now)
                 && archive.isExpired(lastSeen.getOrDefault(archive.table().id(), now))
+                && !saved.later().contains(archive.deployment())
                 && !stalled.contains(archive.table().id())
                 && !active.contains(archive.folder())
                 && !kept.contains(archive.folder());

@@ -103,12 +103,31 @@ public record SavedState(
         .toList();
   }
 
-  /** Reads all states of a store, and fails as {@link #load} does. */
-  public static List<SavedState> loadAll(BackupStore store) {
-    return deployments(store).stream().flatMap(id -> load(store, id).stream()).toList();
+  /**
+   * The states of a store.
+   *
+   * @param later the IDs of the deployments whose states a later version has written
+   */
+  public record All(List<SavedState> readable, List<String> later) {}
+
+  /** Reads all states of a store, and fails if one is damaged. */
+  public static All loadAll(BackupStore store) {
+    List<SavedState> readable = new ArrayList<>();
+    List<String> later = new ArrayList<>();
+    for (String deployment : deployments(store)) {
+      try {
+        load(store, deployment).ifPresent(readable::add);
+      } catch (BackupException e) {
+        if (!StoredRecords.isLaterFormat(e)) {
+          throw e;
+        }
+        later.add(deployment);
+      }
+    }
+    return new All(readable, later);
   }
 
-  /** Like {@link #loadAll}, but leaves out the damaged states and those of later versions. */
+  /** Reads the states of a store, without the damaged ones and those of later versions. */
   public static List<SavedState> loadAllIntact(BackupStore store) {
     List<SavedState> states = new ArrayList<>();
     for (String deployment : deployments(store)) {

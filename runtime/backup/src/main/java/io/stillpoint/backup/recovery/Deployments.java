@@ -15,15 +15,20 @@ import java.util.Set;
 /**
  * The deployments that have saved their state in a backup store.
  *
+ * @param later the IDs of those whose states a later version has written
  * @param ownId the ID of this server's deployment
  */
-record Deployments(List<SavedState> states, String ownId) {
+record Deployments(List<SavedState> states, List<String> later, String ownId) {
   /**
    * Returns the state of the deployment to recover, or empty if the store has none that applies.
    *
    * @throws AdminException with a list of the deployments, if the operator must choose
    */
   Optional<SavedState> select(DisasterRecovery.Request request) {
+    // An unreadable state may be the one that is meant, and may list the tables that seem unlisted.
+    if (!later.isEmpty() && (request.deployment() == null || request.unlisted())) {
+      throw askOperator();
+    }
     if (request.deployment() != null) {
       return Optional.of(find(request.deployment()).orElseThrow(this::askOperator));
     }
@@ -90,6 +95,12 @@ record Deployments(List<SavedState> states, String ownId) {
                   each.tables().size(),
                   each.keys().size(),
                   each.deployment().equals(ownId) ? "  (this server)" : ""));
+    }
+    if (!later.isEmpty()) {
+      message.append(
+          ("%nA newer version has saved the state of %s. Only that version can restore it, or use --deleted."
+                  + " This version cannot see which keys and roles were revoked there.")
+              .formatted(String.join(", ", later)));
     }
     return new AdminException(message.toString());
   }

@@ -66,8 +66,9 @@ final class SourceSelector {
   SourceSelector(BackupService service, FeatureHost host, DisasterRecovery.Request request) {
     this.service = service;
     includeDeleted = request.unlisted();
-    List<SavedState> states = SavedState.loadAll(service.stores().store());
-    deployments = new Deployments(states, service.deployment());
+    SavedState.All saved = SavedState.loadAll(service.stores().store());
+    List<SavedState> states = saved.readable();
+    deployments = new Deployments(states, saved.later(), service.deployment());
     state = deployments.select(request).orElse(null);
     for (SavedState other : deployments.others()) {
       other.tables().forEach(table -> listedTables.add(table.id()));
