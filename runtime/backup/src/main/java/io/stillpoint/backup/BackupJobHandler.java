@@ -19,6 +19,10 @@ abstract class BackupJobHandler implements JobHandler {
   static final Duration STEP_DURATION = Duration.ofSeconds(1);
   static final Step COMPLETED = new Step.Ended(Stage.COMPLETED, Problem.NONE);
 
+  private static final Problem ROLLED_BACK =
+      Problem.of(
+          Problem.Code.FAILURE,
+          "The metadata store was rolled back while the job ran. Start it again.");
   private static final Logger LOG = LoggerFactory.getLogger(BackupJobHandler.class);
   private static final Duration WAIT_INTERVAL = Duration.ofMillis(250);
 
@@ -26,7 +30,7 @@ abstract class BackupJobHandler implements JobHandler {
   final Attempt attempt;
   private final BackupJob job;
   private final Throttle throttle;
-  private boolean signatureChecked;
+  private boolean begun;
   private List<String> yieldsTo = List.of();
   private Problem obstacle = Problem.NONE;
   private Work work;
@@ -52,7 +56,13 @@ abstract class BackupJobHandler implements JobHandler {
     try {
       // The runner rarely saves a job that waits, and would notice its cancellation late.
       attempt.confirm();
-      requireSigned();
+      if (!begun) {
+        if (mayBeRevived()) {
+          return new Step.Stop(ROLLED_BACK);
+        }
+        requireSigned();
+        begun = true;
+      }
       Step step = advance();
       if (obstacle.exists() && !obstacle.equals(earlier)) {
         attempt.save(step);
@@ -72,13 +82,21 @@ abstract class BackupJobHandler implements JobHandler {
    * retry or another server.
    */
   private void requireSigned() {
-    if (!signatureChecked) {
-      Optional<String> problem = job.sensitivePart().flatMap(context.signer()::findProblem);
-      if (problem.isPresent()) {
-        throw new JobDeclinedException(problem.get());
-      }
-      signatureChecked = true;
+    Optional<String> problem = job.sensitivePart().flatMap(context.signer()::findProblem);
+    if (problem.isPresent()) {
+      throw new JobDeclinedException(problem.get());
     }
+  }
+
+  /**
+   * Returns whether the job must stop because a rollback may have lost its cancellation. {@link
+   * #stop} keeps a backup or table that is complete. Repeating a deletion or verification does no
+   * harm.
+   */
+  private boolean mayBeRevived() {
+    return job.kind() != BackupJob.Kind.DELETE
+        && job.kind() != BackupJob.Kind.VERIFY
+        && context.host().timelines().wasHomeRolledBackSince(job.get(BackupJob.Parameter.TIMELINE));
   }
 
   @Override

@@ -66,11 +66,6 @@ import org.slf4j.LoggerFactory;
 final class WriteHandler extends BackupJobHandler {
   private static final Logger LOG = LoggerFactory.getLogger(WriteHandler.class);
 
-  private static final Problem ROLLED_BACK =
-      Problem.of(
-          Problem.Code.FAILURE,
-          "The metadata store was rolled back while the job ran. Start it again.");
-
   private final Executor compressors;
   private final LogPins pins;
   private final ItemSources sources;
@@ -162,9 +157,6 @@ final class WriteHandler extends BackupJobHandler {
 
   private Step write() {
     if (writer == null) {
-      if (mayBeRevived()) {
-        return new Step.Stop(ROLLED_BACK);
-      }
       Optional<Manifest> committed = folder.findCommitted();
       if (committed.isPresent()) {
         return finish(committed.get());
@@ -211,14 +203,6 @@ final class WriteHandler extends BackupJobHandler {
     return loggedCopy != null
         ? continueLoggedCopy(loggedCopy)
         : continueInput(Objects.requireNonNull(input), writer);
-  }
-
-  /**
-   * Returns whether the job may have ended before, in what a rollback has lost. Its files may then
-   * be deleted, although its checkpoint lists them. {@link #stop} keeps a folder that is complete.
-   */
-  private boolean mayBeRevived() {
-    return context.host().timelines().wasHomeRolledBackSince(job().get(Parameter.TIMELINE));
   }
 
   private Step continueInput(Supplier<StoredItem> input, DataFileWriter writer) {

@@ -76,14 +76,12 @@ class RevivedJobTest {
   }
 
   @Test
-  void recoverNamesACanceledRestoreThatRunsAgain() {
-    String backup = server.backUp();
-    dumpAt(BackupStep.VERIFIED, this::cancelAll);
-    String id = server.expect(server.backups.restore(backup, "Copy", null), "CANCELED").id();
-    server.onStep =
-        step -> {
-          throw new TransientException("The job stays unfinished");
-        };
+  void recoverNamesAJobThatContinues() {
+    server.createTable("Slow", 100, 1);
+    String id =
+        new VerificationAdmin(server.service, server.engine.host)
+            .start(TestEngine.ACCOUNT, "Slow", false, false, 1);
+    home.dump(server.engine);
     TestDeployment deployment = server.engine.deployment;
     var recover =
         new InstanceFindings(
@@ -93,7 +91,7 @@ class RevivedJobTest {
             deployment.timelines,
             server.jobs);
 
-    restoreHome();
+    home.restore();
     deployment.timelines.review("local", TestEngine.deadline());
 
     server.engine.clock.advanceUntil("a finding", () -> !recover.findings().isEmpty());
@@ -110,13 +108,15 @@ class RevivedJobTest {
   }
 
   @Test
-  void resumesARestoreThatWasRolledBackWithItsTable() {
+  void doesNotResumeACanceledRestore() {
     String backup = server.backUp();
-    dumpAt(BackupStep.VERIFIED, () -> {});
-    String id = server.expect(server.backups.restore(backup, "Copy", null), "COMPLETED").id();
+    dumpAt(BackupStep.VERIFIED, this::cancelAll);
+    String id = server.expect(server.backups.restore(backup, "Copy", null), "CANCELED").id();
+
     restore();
-    server.expect(id, "COMPLETED");
-    BackupServer.assertContains("'Count':5", server.client.ok("Scan", "{'TableName':'Copy'}"));
+
+    BackupServer.assertContains("rolled back", server.expect(id, "FAILED").toString());
+    server.awaitAbsent("Copy");
   }
 
   @Test
@@ -155,14 +155,10 @@ class RevivedJobTest {
   }
 
   private void restore() {
-    restoreHome();
-    awaitNoJobs();
-  }
-
-  private void restoreHome() {
     Waits.await(
         "the queue is empty", () -> server.engine.jobs.unfinished(BackupQueue.NAME).isEmpty());
     home.restore();
+    awaitNoJobs();
   }
 
   private void awaitNoJobs() {

@@ -28,7 +28,7 @@ final class BackupMutants {
                 "resumes a backup that a restore has brought back",
                 TESTS + "RevivedJobTest#doesNotResumeACanceledBackup",
                 "BKP-3/state")
-            .edit("backup/WriteHandler.java", "if (mayBeRevived())", "if (false)"),
+            .edit("backup/BackupJobHandler.java", "if (mayBeRevived())", "if (false)"),
         Mutant.ofEngine(
                 "trusts the revocations of anyone who can write to the store",
                 TESTS + "StoreRollbackTest#ignoresRevocationThatAWriterOfTheStoreHasForged",

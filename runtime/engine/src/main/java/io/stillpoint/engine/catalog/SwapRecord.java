@@ -30,6 +30,7 @@ import java.util.Optional;
  * @param changedAt when the state last changed
  * @param problem why the move was aborted or started again, or empty
  * @param waitReason what is delaying the job, or empty
+ * @param timeline the home's timeline when an operator last changed the state, if it had one
  * @param revision the revision of this record, or 0 if not yet stored
  */
 public record SwapRecord(
@@ -42,6 +43,7 @@ public record SwapRecord(
     Instant changedAt,
     Optional<String> problem,
     Optional<String> waitReason,
+    Optional<String> timeline,
     long revision) {
   private static final int FORMAT = 3;
 
@@ -128,7 +130,32 @@ public record SwapRecord(
     List<Member> reset =
         members.stream().map(member -> member.with(SwapPhase.PENDING, member.progress())).toList();
     return new SwapRecord(
-        id, account, reset, next, cutovers, startedAt, now, reason, Optional.empty(), revision);
+        id,
+        account,
+        reset,
+        next,
+        cutovers,
+        startedAt,
+        now,
+        reason,
+        Optional.empty(),
+        timeline,
+        revision);
+  }
+
+  public SwapRecord requestedOn(Optional<String> homeTimeline) {
+    return new SwapRecord(
+        id,
+        account,
+        members,
+        state,
+        cutovers,
+        startedAt,
+        changedAt,
+        problem,
+        waitReason,
+        homeTimeline,
+        revision);
   }
 
   /** Returns this record with one member replaced. */
@@ -136,7 +163,17 @@ public record SwapRecord(
     List<Member> all =
         members.stream().map(old -> old.table().equals(changed.table()) ? changed : old).toList();
     return new SwapRecord(
-        id, account, all, state, cutovers, startedAt, changedAt, newProblem, wait, revision);
+        id,
+        account,
+        all,
+        state,
+        cutovers,
+        startedAt,
+        changedAt,
+        newProblem,
+        wait,
+        timeline,
+        revision);
   }
 
   /** Returns whether this aborts a {@code swap:back}, which returns the swap to CUT_OVER. */
@@ -161,6 +198,7 @@ public record SwapRecord(
         now,
         Optional.empty(),
         Optional.empty(),
+        timeline,
         revision);
   }
 
@@ -188,6 +226,7 @@ public record SwapRecord(
               fields.required("changed", EPOCH_MILLIS, SwapRecord::changedAt),
               fields.optionalText("problem", SwapRecord::problem),
               fields.optionalText("waitReason", SwapRecord::waitReason),
+              fields.optionalText("timeline", SwapRecord::timeline),
               revision);
         });
   }

@@ -96,7 +96,7 @@ public final class InstanceFindings implements FindingSource {
     }
     return resumed.isEmpty()
         ? ""
-        : " Earlier jobs continue, even if you had canceled them: " + resumed + ".";
+        : " These jobs from before the rollback have not ended: " + resumed + ".";
   }
 
   private Finding refused(String instance, String reason) {

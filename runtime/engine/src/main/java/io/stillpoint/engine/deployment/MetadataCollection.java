@@ -46,7 +46,7 @@ public record MetadataCollection(Kind kind, String name, Behavior behavior, Stri
           "Cutover numbers are compared with the instances, and a disagreement waits for recover.");
   public static final MetadataCollection SWAPS =
       progress(
-          Kind.ROWS, "swap", "Each step compares the record with the copies and their watermarks.");
+          Kind.ROWS, "swap", "A move of an earlier timeline is aborted, unless it has cut over.");
   public static final MetadataCollection INSTANCES =
       progress(
           Kind.ROWS,
@@ -109,7 +109,7 @@ public record MetadataCollection(Kind kind, String name, Behavior behavior, Stri
       progress(
           Kind.QUEUE,
           "backup",
-          "A backup or export of an earlier timeline stops. A restore or import checks its watermark. A verification starts again.");
+          "A backup, export, restore or import of an earlier timeline stops. A verification starts again.");
   public static final MetadataCollection BACKFILL_JOBS =
       progress(
           Kind.QUEUE,

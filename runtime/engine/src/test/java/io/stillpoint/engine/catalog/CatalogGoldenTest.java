@@ -51,6 +51,7 @@ class CatalogGoldenTest {
             day(2),
             Optional.of("why"),
             Optional.of("busy"),
+            Optional.of("t1"),
             7),
         stored -> SwapRecord.decode(stored, 7),
         SwapRecord::encode);

@@ -15,8 +15,8 @@ import org.osgi.service.component.annotations.Reference;
  * Someone who has kept a deleted signature therefore cannot run its job again.
  *
  * <p>A withdrawal is final, but an operator may want to continue a job that a rollback has brought
- * back. Once {@code import/7} is withdrawn, its record needs a signature as {@code import/7.2},
- * which {@code recover} offers.
+ * back. Once {@code migration/7} is withdrawn, its record needs a signature as {@code
+ * migration/7.2}, which {@code recover} offers.
  */
 @Component
 public final class JobSigner implements RecordSigner {

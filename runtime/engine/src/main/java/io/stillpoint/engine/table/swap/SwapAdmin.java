@@ -18,6 +18,7 @@ import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.protocol.error.Throwables;
@@ -64,10 +65,12 @@ public final class SwapAdmin implements Swaps {
       @Reference NameRegistry registry,
       @Reference PlacementRules placementRules,
       @Reference TableDirectory tables,
+      @Reference KnownTimelines timelines,
       @Reference SettingsSource settings,
       @Reference JobMonitor monitor) {
     this(
-        new SwapContext(backends, metadata, registry, placementRules, tables, StepListener.none()),
+        new SwapContext(
+            backends, metadata, registry, placementRules, tables, timelines, StepListener.none()),
         settings,
         monitor,
         SwapJobs.LEASE);
@@ -310,7 +313,8 @@ public final class SwapAdmin implements Swaps {
                     .records()
                     .update(
                         Objects.requireNonNull(current.get())
-                            .withState(next, Optional.empty(), context.now())));
+                            .withState(next, Optional.empty(), context.now())
+                            .requestedOn(context.homeTimeline())));
   }
 
   private List<SwapSummary> submit(List<SwapRecord> records) {

@@ -14,6 +14,7 @@ import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TransactionAffinity;
+import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -34,6 +35,7 @@ public record SwapContext(
     NameRegistry registry,
     PlacementRules placementRules,
     TableDirectory tables,
+    KnownTimelines timelines,
     StepListener<SwapStep.Event> onStep) {
   public SwapRecords records() {
     return new SwapRecords(metadata);
@@ -69,6 +71,10 @@ public record SwapContext(
 
   public Instant now() {
     return backends.clock().instant();
+  }
+
+  Optional<String> homeTimeline() {
+    return Optional.ofNullable(timelines.home());
   }
 
   TableIntents intents() {

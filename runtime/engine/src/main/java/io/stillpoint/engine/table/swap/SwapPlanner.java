@@ -65,7 +65,17 @@ final class SwapPlanner {
     Instant now = context.now();
     record =
         new SwapRecord(
-            id, account, members, State.MOVING, 0, now, now, Optional.empty(), Optional.empty(), 0);
+            id,
+            account,
+            members,
+            State.MOVING,
+            0,
+            now,
+            now,
+            Optional.empty(),
+            Optional.empty(),
+            context.homeTimeline(),
+            0);
   }
 
   List<SwapPlan> plan() {

@@ -241,6 +241,12 @@ final class SwappedTable {
     save();
   }
 
+  /** Returns whether the home was rolled back after an operator asked for this move. */
+  boolean mayHaveLostAbort() {
+    return record.state() == State.MOVING
+        && context.timelines().wasHomeRolledBackSince(record.timeline().orElse(null));
+  }
+
   void enter(SwapPhase next) {
     phase = next;
     progress.cursor = Cursor.START;

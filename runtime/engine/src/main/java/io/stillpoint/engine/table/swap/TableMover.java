@@ -64,6 +64,10 @@ final class TableMover {
           Action.CATCH_UP,
           Action.VERIFY);
 
+  /** Each owner of a move performs one of these before it copies anything or cuts over. */
+  private static final Set<Action> BEGINNING =
+      Set.of(Action.START_CAPTURE, Action.CREATE_TARGET, Action.REUSE_TARGET, Action.FENCE_TARGET);
+
   /** The target as this mover last left it, or null. The fields below apply only to that target. */
   private @Nullable LocatedTable owned;
 
@@ -94,6 +98,10 @@ final class TableMover {
 
   /** Performs an action and saves the result. Returns false if the swap must wait. */
   boolean advance(SwappedTable table, Action action) {
+    if (BEGINNING.contains(action) && table.mayHaveLostAbort()) {
+      table.abort("The metadata store was rolled back while the swap ran. Start it again.");
+      return true;
+    }
     SwapContext context = table.context;
     Deadline until = Deadline.after(SLICE);
     boolean throttling = false;

@@ -225,6 +225,7 @@ class GroupSwapTest {
                           now,
                           Optional.empty(),
                           Optional.empty(),
+                          Optional.empty(),
                           0))
                   .key();
           SwapJobHandler late = new SwapJobHandler(server.context, key, Bytes.EMPTY, () -> {});

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.table.swap;
 
+import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
 import static io.stillpoint.engine.table.swap.RestorableCluster.TABLE;
 import static io.stillpoint.engine.table.swap.SwapServer.ACCOUNT;
 import static io.stillpoint.engine.testing.Waits.await;
@@ -96,6 +97,29 @@ class RecoveryTest {
     assertTrue(server.get(TABLE, 1).contains("second"), "[RT-5/split-brain]");
     assertTrue(server.recovery.findings().get(0).problem().contains("stale copy"));
     assertEquals("left", server.tables.orphans().get(0).instance());
+  }
+
+  @Test
+  @Tag("OPS-22")
+  void doesNotResumeAbortedSwapAfterRestoreOfHome() {
+    runOnceAt(
+        Map.of(
+            SwapStep.CREATED,
+            () -> {
+              cluster.backUp("local");
+              server.swaps.abort(ACCOUNT, List.of(TABLE));
+            }));
+    server.swap(TABLE, "right");
+    server.awaitState(TABLE, "ENDED");
+    server.deployment.timelines.review("local", defaultDeadline());
+    server.deployment.timelines.review("local", defaultDeadline());
+
+    cluster.restore("local");
+    server.deployment.timelines.review("local", defaultDeadline());
+
+    String problem = server.awaitSettled(TABLE).problem().orElse("");
+    assertEquals("left", server.servedBy(TABLE));
+    assertTrue(problem.contains("rolled back"), problem);
   }
 
   @Test

@@ -182,6 +182,7 @@ final class SwapServer implements AutoCloseable {
             registry,
             deployment.placementRules,
             directory,
+            deployment.knownTimelines,
             StepListeners.of(event -> onStep.accept(event.table(), event.step())));
 
     swaps = SwapAdmin.of(context, settings, monitor, lease);
