@@ -67,6 +67,18 @@ class ConfigurationAuditIT {
   }
 
   @Test
+  void recordsChangeAsCanceledIfNoBackendHasDecidedOnIt() throws IOException {
+    String file = "etc/com.acme.absent-early.cfg";
+    save(file, "instance=early");
+    Waits.until("the change has started", () -> results(file).contains("started"));
+
+    Files.delete(data.resolve(file));
+
+    Waits.until("the deletion is done", () -> results(file).contains("done"));
+    assertEquals(List.of("started", "canceled", "started", "done"), results(file));
+  }
+
+  @Test
   void recordsNewInstance() throws IOException {
     String file = "etc/io.stillpoint.sqlite-extra.cfg";
     save(file, "instance=extra\nmemory=true");

@@ -31,6 +31,7 @@ final class AuditedChanges {
 
   /** Applies a definition, in place of a running one unless that is null. */
   void load(@Nullable Running running, Definition wanted) throws IOException {
+    recordSuperseded(wanted.instance());
     Map<String, String> old = running == null ? Map.of() : running.definition().values();
     ConfigurationAudit.recordChange(wanted.toString(), old, wanted.values(), Result.STARTED);
     Optional<StorageService> predecessor = configurations.storage(wanted.instance());
@@ -45,10 +46,23 @@ final class AuditedChanges {
   }
 
   void unload(Running running) throws IOException {
+    recordSuperseded(running.definition().instance());
     ConfigurationAudit.record(running.definition().toString(), Result.STARTED, "Deleted");
     running.configuration().delete();
     LOG.info("Unloaded {}", running.definition());
     recordCompletion(running.definition());
+  }
+
+  /** Gives an instance's last load its result, before another change takes its place. */
+  private void recordSuperseded(String instance) {
+    recordResults();
+    Load undecided = undecidedByInstance.remove(instance);
+    if (undecided != null) {
+      ConfigurationAudit.record(
+          undecided.loaded().definition().toString(),
+          Result.CANCELED,
+          "Changed again or deleted before its backend had answered");
+    }
   }
 
   /** The server's own components record the result themselves. */
