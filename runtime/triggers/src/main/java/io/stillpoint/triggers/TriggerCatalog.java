@@ -93,6 +93,16 @@ record TriggerCatalog(FeatureHost host, DeploymentStore store, JobMonitor monito
     return true;
   }
 
+  /**
+   * Deletes a trigger of a lone development server, which does so in every reset. Leaves no
+   * withdrawal, because each would stay forever. Call it again after a failure.
+   */
+  void discard(String id) {
+    // First, because only the cancellation tells this job from one whose definition was lost.
+    host.metadata().call((metadata, deadline) -> metadata.jobs().cancel(id, deadline));
+    store.update(record -> record.forgettingTrigger(id));
+  }
+
   private boolean isInAnyVersion(String id) {
     return store.allVersions().stream().anyMatch(record -> record.triggers().containsKey(id));
   }
@@ -164,7 +174,9 @@ record TriggerCatalog(FeatureHost host, DeploymentStore store, JobMonitor monito
 
   /** Returns the IDs of the jobs whose triggers were never deleted, and yet are in no record. */
   List<String> undefinedJobs() {
-    Set<String> ids = jobs().keySet();
+    Map<String, JobReport> jobs = jobs();
+    jobs.values().removeIf(report -> report.job().cancelled());
+    Set<String> ids = jobs.keySet();
     refresh();
     return store.refusal().isPresent()
         ? List.of()

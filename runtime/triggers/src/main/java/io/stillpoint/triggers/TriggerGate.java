@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
 final class TriggerGate implements JobHandler {
   private final TriggerContext context;
   private final Job job;
+  private final Attempt attempt;
   private final Runnable wakeUp;
   private @Nullable TriggerHandler handler;
 
-  TriggerGate(TriggerContext context, Job job, Runnable wakeUp) {
+  TriggerGate(TriggerContext context, Job job, Attempt attempt, Runnable wakeUp) {
     this.context = context;
     this.job = job;
+    this.attempt = attempt;
     this.wakeUp = wakeUp;
   }
 
@@ -32,6 +34,8 @@ final class TriggerGate implements JobHandler {
       return stop(Problem.NONE);
     }
     if (!catalog.isDefined(job.id())) {
+      // Ends the job if a reset has canceled it.
+      attempt.confirm();
       throw new JobDeclinedException(
           "This server's deployment record does not define the trigger. Run recover.");
     }

@@ -39,7 +39,7 @@ record TriggerJobs(TriggerContext context, Consumer<String> wakeUp) implements J
 
   @Override
   public JobHandler resume(Job job, JobHandler.Attempt attempt) {
-    return new TriggerGate(context, job, () -> wakeUp.accept(job.id()));
+    return new TriggerGate(context, job, attempt, () -> wakeUp.accept(job.id()));
   }
 
   @Override
@@ -54,7 +54,9 @@ record TriggerJobs(TriggerContext context, Consumer<String> wakeUp) implements J
                 new JobDescription(
                     Trigger.KIND,
                     "Trigger",
-                    catalog.isDeleted(report.job().id()) ? State.ENDED : State.RETRYING));
+                    report.job().cancelled() || catalog.isDeleted(report.job().id())
+                        ? State.ENDED
+                        : State.RETRYING));
   }
 
   private static JobDescription describe(Summary trigger) {

@@ -45,7 +45,7 @@ public final class TriggerRenewal implements ResetListener {
   private final DevelopmentInstance instance;
   private final FeatureHost host;
   private final DeploymentStore store;
-  private final Triggers triggers;
+  private final TriggerService triggers;
 
   /** The deleted triggers that have no successor yet. They outlast a failed reset and a kill. */
   private final LocalState.Section<List<Trigger>> ended;
@@ -55,7 +55,7 @@ public final class TriggerRenewal implements ResetListener {
       @Reference DevelopmentInstance instance,
       @Reference FeatureHost host,
       @Reference DeploymentStore store,
-      @Reference Triggers triggers,
+      @Reference TriggerService triggers,
       @Reference LocalState local) {
     this.instance = instance;
     this.host = host;
@@ -82,7 +82,7 @@ public final class TriggerRenewal implements ResetListener {
       if (obsolete.test(trigger)) {
         ended.setWithoutSync(
             Stream.concat(ended.get().stream(), Stream.of(trigger)).distinct().toList());
-        triggers.delete(trigger.id());
+        triggers.discard(trigger.id());
       }
     }
   }
@@ -107,10 +107,11 @@ public final class TriggerRenewal implements ResetListener {
   public List<String> afterSeeding() {
     List<String> lines = new ArrayList<>();
     for (Trigger old : ended.get()) {
-      // A reset can stop before it deletes the trigger.
-      if (Trigger.find(store.known().content(), old.id()).isEmpty()) {
-        lines.add(replace(old));
+      // A reset can stop while it deletes the trigger.
+      if (Trigger.find(store.known().content(), old.id()).isPresent()) {
+        triggers.discard(old.id());
       }
+      lines.add(replace(old));
       ended.setWithoutSync(ended.get().stream().skip(1).toList());
     }
     return lines;

@@ -23,7 +23,9 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
 /** Implements {@link Triggers}, and runs their jobs. Activation does not access a database. */
-@Component(immediate = true)
+@Component(
+    service = {Triggers.class, TriggerService.class},
+    immediate = true)
 public final class TriggerService implements Triggers {
   private static final String STATUS_COMMAND = "trigger:list";
 
@@ -74,7 +76,7 @@ public final class TriggerService implements Triggers {
   }
 
   private void followRecord() {
-    context.lastSaved().keySet().removeIf(catalog::isDeleted);
+    context.lastSaved().keySet().removeIf(id -> !catalog.isDefined(id));
     catalog.addMissingJobs(runner::wake);
   }
 
@@ -107,6 +109,12 @@ public final class TriggerService implements Triggers {
     if (!AdminErrors.translate(STATUS_COMMAND, () -> catalog.delete(id))) {
       throw new AdminException("There is no trigger '" + id + "'; see trigger:list.");
     }
+    wakeUp(id);
+  }
+
+  /** See {@link TriggerCatalog#discard}. */
+  void discard(String id) {
+    catalog.discard(id);
     wakeUp(id);
   }
 

@@ -1,5 +1,6 @@
 package io.stillpoint.system.security;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -120,6 +121,30 @@ class ResetIT {
             call("DescribeContinuousBackups", ORDERS).findValue("LatestRestorableDateTime")
                 != null);
     Workloads.await("the expiry", () -> ids(ORDERS).equals(List.of("seeded")));
+  }
+
+  @Test
+  void leavesNoArchiveAndNoTraceOfReplacedTrigger() throws Exception {
+    writeSeed(SETTINGS, ITEM);
+    reset();
+    Workloads.await(
+        "the archive",
+        () ->
+            call("DescribeContinuousBackups", ORDERS).findValue("LatestRestorableDateTime")
+                != null);
+    server.command("trigger:create Orders --url http://127.0.0.1:1/");
+    writeSeed("", ITEM);
+
+    String successor = reset().replaceAll(".*\"(\\S+) replaces .*", "$1");
+
+    String state = Files.readString(server.data().resolve("data/state.json"));
+    String report = server.command("recover; trigger:delete " + successor);
+    // A pass of the archiver may have outlasted the first reset.
+    reset();
+    assertAll(
+        () -> assertFalse(state.contains("TRIGGER/"), "a withdrawal"),
+        () -> assertTrue(report.contains("Nothing needs recovery"), report),
+        () -> assertFalse(server.command("archive:list").contains("Orders"), "an archive"));
   }
 
   @Test

@@ -49,24 +49,22 @@ final class ArchiveCleaner {
                 && !stalled.contains(archive.table().id())
                 && !active.contains(archive.folder())
                 && !kept.contains(archive.folder());
-    Map<String, List<String>> byDataFolder =
-        store.folders(Archive.ROOT, 3).stream()
-            .collect(Collectors.groupingBy(Archive::dataFolderOf));
-    byDataFolder.forEach(
-        (data, folders) -> {
-          try {
-            List<Archive> sharing =
-                folders.stream()
-                    .flatMap(folder -> Archive.load(store, folder).stream())
-                    .map(extender)
-                    .toList();
-            if (!sharing.isEmpty()) {
-              clean(store, data, sharing, expired);
-            }
-          } catch (BackupException e) {
-            LOG.warn("Cannot delete the expired files of {}: {}", data, e.getMessage());
-          }
-        });
+    byDataFolder(store)
+        .forEach(
+            (data, folders) -> {
+              try {
+                List<Archive> sharing =
+                    folders.stream()
+                        .flatMap(folder -> Archive.load(store, folder).stream())
+                        .map(extender)
+                        .toList();
+                if (!sharing.isEmpty()) {
+                  clean(store, data, sharing, expired);
+                }
+              } catch (BackupException e) {
+                LOG.warn("Cannot delete the expired files of {}: {}", data, e.getMessage());
+              }
+            });
   }
 
   /**
@@ -88,6 +86,25 @@ final class ArchiveCleaner {
         .filter(archive -> archive.window(now).isPresent())
         .forEach(archive -> stalled.remove(archive.table().id()));
     return stalled;
+  }
+
+  /**
+   * Deletes archives ahead of their time. Also deletes the files that an archiver was still writing
+   * during an earlier call, which have no manifest.
+   */
+  static void discard(BackupStore store, Predicate<Archive> unwanted) {
+    for (List<String> folders : byDataFolder(store).values()) {
+      if (folders.stream()
+          .flatMap(folder -> Archive.load(store, folder).stream())
+          .allMatch(unwanted)) {
+        folders.forEach(folder -> delete(store, folder));
+      }
+    }
+  }
+
+  private static Map<String, List<String>> byDataFolder(BackupStore store) {
+    return store.folders(Archive.ROOT, 3).stream()
+        .collect(Collectors.groupingBy(Archive::dataFolderOf));
   }
 
   /** Cleans an archive and its branches, which share the files in one folder. */

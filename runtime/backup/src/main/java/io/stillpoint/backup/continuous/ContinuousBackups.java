@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -347,6 +348,23 @@ public final class ContinuousBackups implements AutoCloseable {
         .flatMap(status -> status.task().published().stream())
         .map(Archive::folder)
         .collect(Collectors.toSet());
+  }
+
+  /**
+   * Deletes this deployment's archives of the tables that a reset has deleted, except those that a
+   * system backup needs. Blocks, and only logs a failure of the store.
+   */
+  public void discardArchives(Predicate<TableDefinition> deleted) {
+    try {
+      ArchiveCleaner.discard(
+          stores.store(),
+          archive ->
+              !archive.isFinal()
+                  && archive.deployment().equals(deployment.get())
+                  && deleted.test(archive.table()));
+    } catch (BackupException e) {
+      LOG.warn("Cannot delete the archives of the deleted tables: {}", e.getMessage());
+    }
   }
 
   private void clean() {

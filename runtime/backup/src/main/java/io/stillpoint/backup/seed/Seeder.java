@@ -24,6 +24,7 @@ import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.feature.ResetListener;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.request.FeatureException;
+import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
@@ -318,11 +319,18 @@ public final class Seeder implements Seeds {
     Deadline deadline = Deadline.after(TIMEOUT);
     WHILE_BUSY.run(deadline, () -> development.discard(old, deadline));
     development.discardDeletedStreams(accounts);
+    service.continuous().discardArchives(table -> accounts.test(table.account()) && isGone(table));
     return old.size() == visible.size()
         ? "Deleted all tables."
         : "Deleted the tables of instance '"
             + DevelopmentInstance.NAME
             + "'. Those of other instances stay.";
+  }
+
+  private boolean isGone(TableDefinition table) {
+    return host.registration(table.account(), table.name(), TableData.defaultDeadline())
+        .filter(row -> row.table().equals(table.id()))
+        .isEmpty();
   }
 
   /** Returns whether a failure means that a table is unavailable, or a client is changing it. */

@@ -176,6 +176,13 @@ public record DeploymentRecord(
         withdrawn);
   }
 
+  /** Removes a trigger without a withdrawal, so that a merge could bring it back. */
+  public DeploymentRecord forgettingTrigger(String id) {
+    Map<String, String> kept = new HashMap<>(triggers);
+    kept.remove(id);
+    return new DeploymentRecord(declared, previous, rollouts, operators, kept, access, withdrawn);
+  }
+
   /** Adds or replaces a role or issuer. */
   public DeploymentRecord withAccess(String id, AccessDefinition definition) {
     return new DeploymentRecord(
