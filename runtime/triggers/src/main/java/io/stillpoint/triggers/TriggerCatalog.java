@@ -32,9 +32,9 @@ record TriggerCatalog(FeatureHost host, DeploymentStore store, JobMonitor monito
     store.refresh();
   }
 
-  /** Returns false while a new server may not know of all deletions. Does not block. */
+  /** Returns false while a starting server may not know of all deletions. Does not block. */
   boolean isTrusted() {
-    return store.hasJoined();
+    return store.knowsWithdrawals();
   }
 
   /** Does not block. */

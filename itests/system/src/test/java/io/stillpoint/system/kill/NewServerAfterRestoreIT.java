@@ -21,8 +21,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores the home to a time before a revocation, which only the backup store remembers. */
 @Tag("OPS-22")
@@ -30,12 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
 class NewServerAfterRestoreIT {
   @TempDir static Path folder;
   private static String database;
+  private static String dump;
   private static String revoked;
 
   @BeforeAll
-  static void revokeAndRestore() throws Exception {
+  static void dumpAndRevoke() throws Exception {
     database = TestServer.createDatabase();
-    String dump = TestServer.createDatabase();
+    dump = TestServer.createDatabase();
     try (ServerProcess first =
         ServerProcess.start(folder.resolve("first"), PostgresServers.homeConfig(database))) {
       first.command("setting:set", "backup.store=" + folder.resolve("store"));
@@ -47,24 +49,28 @@ class NewServerAfterRestoreIT {
               .asText();
       first.stop();
       copy(database, dump);
+      Files.copy(
+          folder.resolve("first/data/state.json"),
+          Files.createDirectories(folder.resolve("outdated/data")).resolve("state.json"));
       first.start();
       first.command("key:revoke old; key:create successor");
       Workloads.await(
           "the state is saved", () -> TestDeployment.isSaved(folder.resolve("store"), "successor"));
       first.stop();
     }
-    copy(dump, database);
-    TestServer.dropDatabase(dump);
   }
 
   @AfterAll
   static void drop() {
     TestServer.dropDatabase(database);
+    TestServer.dropDatabase(dump);
   }
 
-  @Test
-  void neverAcceptsRevokedKey() throws Exception {
-    Path data = folder.resolve("next");
+  @ParameterizedTest
+  @ValueSource(strings = {"new", "outdated"})
+  void neverAcceptsRevokedKey(String dataFolder) throws Exception {
+    copy(dump, database);
+    Path data = folder.resolve(dataFolder);
     configure(data, "masterKey=file:" + folder.resolve("first/keys/master.key"));
     try (ServerProcess server = ServerProcess.unstarted(data)) {
       FutureTask<String> verdict = new FutureTask<>(() -> awaitVerdict(server));

@@ -132,9 +132,9 @@ public final class KeyRing {
     return state != null;
   }
 
-  /** See {@link DeploymentStore#hasJoined}. */
+  /** See {@link DeploymentStore#knowsWithdrawals}. */
   public boolean knowsRevocations() {
-    return records.hasJoined();
+    return records.knowsWithdrawals();
   }
 
   /** Returns whether the server was started with {@code --no-auth}. */

@@ -169,6 +169,10 @@ public final class DeploymentService implements Deployment, HealthCheck {
   private void reconcile() {
     boolean mayJoin = false;
     try {
+      if (store.hasJoined() && !store.knowsWithdrawals() && awaitEvidence()) {
+        // A restore of the home may have lost what was withdrawn while this server was stopped.
+        store.markJoined();
+      }
       boolean current = store.isReachable() && store.refusal().isEmpty();
       boolean hasRecord = current || !store.known().equals(Revision.NONE);
       participant.follow(starting);
@@ -368,6 +372,11 @@ public final class DeploymentService implements Deployment, HealthCheck {
       log.add(
           new ResultLog.Entry(
               Result.Status.CRITICAL, "This new server is catching up with the deployment."));
+    } else if (store.hasJoined() && !store.mayAcceptOperators()) {
+      log.add(
+          new ResultLog.Entry(
+              Result.Status.CRITICAL,
+              "This server is reading the revocations in the backup store."));
     }
     for (Reconciler.Failure failure : reconciler.failures()) {
       Declaration wanted = failure.declaration();

@@ -111,7 +111,7 @@ public final class OperatorAdmin implements Operators {
 
   @Override
   public Optional<Operator> authenticate(String token) {
-    return store.hasJoined()
+    return store.mayAcceptOperators()
         ? Optional.ofNullable(store.known().content().operators().get(digest(token)))
         : Optional.empty();
   }

@@ -422,6 +422,7 @@ class KeyRingTest {
     KeyRing ring = server("a");
     assertFalse(authenticator(ring).isReady());
     ring.records().markJoined();
-    assertTrue(authenticator(server("a")).isReady());
+    assertTrue(authenticator(ring).isReady());
+    assertFalse(authenticator(server("a")).isReady(), "after a restart");
   }
 }

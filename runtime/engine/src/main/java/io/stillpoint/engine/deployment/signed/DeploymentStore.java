@@ -62,6 +62,8 @@ public final class DeploymentStore {
   private volatile Optional<Refusal> refusal = Optional.empty();
   private volatile Optional<Bytes> secret = Optional.empty();
   private volatile boolean reachable = true;
+  private volatile boolean hasRead;
+  private volatile boolean joinedInThisRun;
 
   @Activate
   public DeploymentStore(
@@ -88,11 +90,27 @@ public final class DeploymentStore {
 
   /**
    * Returns whether this server has completed its first catch-up, in this run or an earlier one.
-   * Until then, its copy may come from a restored home and lack withdrawals, so the server must
-   * accept no credential and run no trigger. Does not block.
+   * Does not block.
    */
   public boolean hasJoined() {
     return joined.get().isPresent();
+  }
+
+  /**
+   * Returns whether this server has looked for withdrawals in the backup store since it started.
+   * Until then, both its copy and a restored home may lack some, so the server must accept no
+   * signature and run no trigger. Does not block.
+   */
+  public boolean knowsWithdrawals() {
+    return joinedInThisRun;
+  }
+
+  /**
+   * Like {@link #knowsWithdrawals}, but a restarted server that cannot read its home relies on its
+   * copy, so that operators can see what is wrong.
+   */
+  public boolean mayAcceptOperators() {
+    return joinedInThisRun || (hasJoined() && !(hasRead && reachable));
   }
 
   /** Returns the ID of the deployment that the local copy belongs to. Does not block. */
@@ -100,9 +118,10 @@ public final class DeploymentStore {
     return copy.get().deployment();
   }
 
-  /** Notes that the first catch-up is complete. If the note is lost, the next start repeats it. */
+  /** Notes that this run's first catch-up is complete. */
   public void markJoined() {
     joined.setWithoutSync(Optional.of(servers.id()));
+    joinedInThisRun = true;
   }
 
   /** Returns every withdrawal that this server has heard of. Does not block. */
@@ -159,6 +178,7 @@ public final class DeploymentStore {
   public synchronized void refresh() {
     try {
       shareWithdrawals(catchUp());
+      hasRead = true;
       reachable = true;
     } catch (StorageException | ServiceException e) {
       reachable = false;
