@@ -17,6 +17,7 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.CommitOutcome.Applied;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Gauge;
@@ -30,6 +31,7 @@ import io.stillpoint.mongodb.entry.EntryDocuments;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -200,6 +202,22 @@ class CommitFaultsTest extends TableFixture {
         CommitOutcome.Mismatch.class,
         commit(storage, Change.check(table.id(), Spaces.ITEMS, key("a"), expectation), insert("b")),
         "[DDB-11/checked-key]");
+  }
+
+  @Test
+  @Tag("NET-3")
+  void returnsEntriesThatAreTooLargeForGroup() {
+    Bytes large = Bytes.wrap(new byte[1 << 20]);
+    commit(storage, Change.put(table.id(), Spaces.ITEMS, key("a"), Expectation.any(), large));
+    Entry old = read("a");
+    assertEquals(large, old.value());
+
+    assertEquals(
+        new CommitOutcome.Mismatch(Map.of(0, new CommitOutcome.Current(old))),
+        commit(storage, insert("a")));
+    Change delete = Change.delete(table.id(), Spaces.ITEMS, key("a"), Expectation.any());
+    assertEquals(new Applied(Map.of(0, old)), commit(storage, delete.wantingOld(), insert("b")));
+    assertNull(read("a"));
   }
 
   @Test

@@ -137,10 +137,20 @@ class QueryTest extends TableFixture {
 
   @Test
   void readsAloneIfGroupOverflowsItsReply() {
-    fill("large", 45, 400_000);
+    fill("large", 128, 60_000);
     fill("small", 5, 20);
-    assertAnswersTogether(List.of(first(50, "large"), first(50, "small")));
+    assertAnswersTogether(
+        IntStream.range(0, 30).mapToObj(i -> first(128, i < 25 ? "small" : "large")).toList());
     assertTrue(commands.contains("killCursors"), commands::toString);
+  }
+
+  @Test
+  @Tag("NET-3")
+  void readsLargeValuesThatGroupHasOmitted() {
+    fill("large", 5, 600_000);
+    fill("small", 5, 20);
+    assertAnswersTogether(
+        IntStream.range(0, 10).mapToObj(i -> first(50, i % 2 == 0 ? "small" : "large")).toList());
   }
 
   @Test

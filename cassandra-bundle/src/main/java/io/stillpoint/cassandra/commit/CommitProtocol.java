@@ -9,11 +9,13 @@ import io.stillpoint.cassandra.catalog.TablePool;
 import io.stillpoint.cassandra.catalog.TableRecord;
 import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.cql.KeyedLocks;
+import io.stillpoint.cassandra.cql.ReplyLimits;
 import io.stillpoint.cassandra.layout.Partition;
 import io.stillpoint.cassandra.layout.RowKey;
 import io.stillpoint.cassandra.layout.Schema;
 import io.stillpoint.cassandra.layout.StoredRow;
 import io.stillpoint.support.concurrent.BlockingCalls;
+import io.stillpoint.support.concurrent.LargeReads.TurnNeededException;
 import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.support.concurrent.RequestBatcher;
 import io.stillpoint.support.concurrent.Stages;
@@ -118,6 +120,10 @@ public final class CommitProtocol implements AutoCloseable {
     rowWrites.incrementAndGet();
     try {
       return write.batch().await();
+    } catch (TurnNeededException e) {
+      // The group has given up before committing this write.
+      return commitIf(
+          tables, List.of(intent), write.batch().wanted, write.batch().condition, deadline);
     } finally {
       rowWrites.decrementAndGet();
     }
@@ -134,7 +140,8 @@ public final class CommitProtocol implements AutoCloseable {
             tryDirectWrite(group, latest);
           }
           // Takes only the batches that the direct write has left open.
-          commitWithLocks(group.stream().map(RowWrite::batch).toList(), latest);
+          ReplyLimits.group(
+              () -> commitWithLocks(group.stream().map(RowWrite::batch).toList(), latest));
           return null;
         });
   }
@@ -239,7 +246,7 @@ public final class CommitProtocol implements AutoCloseable {
 
   /**
    * Like {@link #read} for one row, but does not block. A locked row is read again on one of the
-   * given threads.
+   * given threads. Fails with {@link TurnNeededException} if the row is large.
    */
   public CompletionStage<StoredRow> beginRead(RowKey key, BlockingCalls calls, Deadline deadline) {
     return select(key, deadline)
@@ -255,7 +262,7 @@ public final class CommitProtocol implements AutoCloseable {
   private CompletionStage<StoredRow> select(RowKey key, Deadline deadline) {
     return database
         .send(key.bind(StoredRow.SELECT), deadline)
-        .thenApply(reply -> StoredRow.of(key, reply.one()));
+        .thenApply(reply -> StoredRow.of(key, ReplyLimits.requireSmall(reply).one()));
   }
 
   /**

@@ -121,10 +121,15 @@ record Finisher(Database database, TablePool pool) {
   }
 
   private List<Intent> stillLocked(LockSet lockSet, Deadline deadline) {
-    Map<RowKey, StoredRow> rows =
-        StoredRow.readAll(database, lockSet.rows(), /* consistent= */ true, deadline);
-    return lockSet.intents().stream()
-        .filter(intent -> lockSet.lock().equals(Lookups.require(rows, intent.row()).lock()))
-        .toList();
+    // StoredRow.readAll could restart the call, whose batch may have committed by now.
+    List<Request> reads = lockSet.rows().stream().map(row -> row.bind(StoredRow.SELECT)).toList();
+    Iterator<AsyncResultSet> replies = database.executeAll(reads, deadline).iterator();
+    List<Intent> locked = new ArrayList<>();
+    for (Intent intent : lockSet.intents()) {
+      if (lockSet.lock().equals(StoredRow.of(intent.row(), replies.next().one()).lock())) {
+        locked.add(intent);
+      }
+    }
+    return locked;
   }
 }

@@ -9,6 +9,7 @@ import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
+import io.stillpoint.support.concurrent.LargeReads.TurnNeededException;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
@@ -26,6 +27,9 @@ public final class CqlErrors {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof StorageException known) {
       return known;
+    }
+    if (cause instanceof TurnNeededException signal) {
+      return signal;
     }
     if (cause instanceof AllNodesFailedException all) {
       cause =

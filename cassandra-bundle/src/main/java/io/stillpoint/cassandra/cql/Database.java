@@ -35,6 +35,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -107,6 +108,14 @@ public final class Database implements AutoCloseable {
   public CompletableFuture<AsyncResultSet> send(Request request, Deadline deadline) {
     return track(
         deadline, () -> interceptor.intercept(request, () -> prepareAndSend(request, deadline)));
+  }
+
+  /**
+   * Like {@link #send}, but within the {@link ReplyLimits}, which can make the whole call run
+   * again. Never use this after a call may have committed.
+   */
+  public CompletableFuture<AsyncResultSet> read(Request request, Deadline deadline) {
+    return ReplyLimits.apply(send(request, deadline));
   }
 
   @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
@@ -208,13 +217,25 @@ public final class Database implements AutoCloseable {
    * more, and waits for those in flight before it throws.
    */
   public List<AsyncResultSet> executeAll(List<Request> all, Deadline deadline) {
+    return sendAll(all, request -> send(request, deadline), deadline);
+  }
+
+  /** Like {@link #executeAll}, but sends each request with {@link #read}. */
+  public List<AsyncResultSet> readAll(List<Request> all, Deadline deadline) {
+    return sendAll(all, request -> read(request, deadline), deadline);
+  }
+
+  private static List<AsyncResultSet> sendAll(
+      List<Request> all,
+      Function<Request, CompletableFuture<AsyncResultSet>> send,
+      Deadline deadline) {
     List<CompletableFuture<AsyncResultSet>> sent = new ArrayList<>();
     try {
       for (Request request : all) {
         if (sent.size() >= WINDOW) {
           await(sent.get(sent.size() - WINDOW), deadline);
         }
-        sent.add(send(request, deadline));
+        sent.add(send.apply(request));
       }
     } finally {
       await(CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new)), deadline);

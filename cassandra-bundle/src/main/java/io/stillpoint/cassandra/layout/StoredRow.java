@@ -57,7 +57,10 @@ public record StoredRow(
     return new StoredRow(key, Cql.blob(row, ENTRY), lock, writeTime, justPublished);
   }
 
-  /** Reads rows concurrently, without resolving their locks. The result has every key. */
+  /**
+   * Reads rows concurrently with {@link Database#read}, without resolving their locks. The result
+   * has every key.
+   */
   public static Map<RowKey, StoredRow> readAll(
       Database database, Collection<RowKey> keys, boolean consistent, Deadline deadline) {
     if (keys.isEmpty()) {
@@ -65,7 +68,7 @@ public record StoredRow(
     }
     Iterator<AsyncResultSet> replies =
         database
-            .executeAll(
+            .readAll(
                 keys.stream().map(key -> key.bind(SELECT).consistent(consistent)).toList(),
                 deadline)
             .iterator();

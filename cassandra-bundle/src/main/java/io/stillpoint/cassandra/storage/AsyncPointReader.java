@@ -10,6 +10,7 @@ import io.stillpoint.cassandra.catalog.Definitions;
 import io.stillpoint.cassandra.commit.CommitProtocol;
 import io.stillpoint.cassandra.cql.Cql;
 import io.stillpoint.cassandra.cql.Database;
+import io.stillpoint.cassandra.cql.ReplyLimits;
 import io.stillpoint.cassandra.layout.RowKey;
 import io.stillpoint.cassandra.layout.Space;
 import io.stillpoint.cassandra.layout.StoredRow;
@@ -30,7 +31,10 @@ record AsyncPointReader(
    */
   private static final Cql SELECT_ENTRY = Cql.plain("read", "SELECT entry FROM %s" + RowKey.WHERE);
 
-  /** Returns a list of the entry, or of null if it is absent. */
+  /**
+   * Returns a list of the entry, or of null if it is absent. Fails as {@link
+   * ReplyLimits#requireSmall} does.
+   */
   CompletionStage<List<Entry>> read(
       TableRevision table, Space space, EntryKey key, boolean consistent, Deadline deadline) {
     RowKey row = space.row(key);
@@ -54,7 +58,7 @@ record AsyncPointReader(
         .send(key.bind(SELECT_ENTRY).consistent(false), deadline)
         .thenApply(
             reply -> {
-              Row row = reply.one();
+              Row row = ReplyLimits.requireSmall(reply).one();
               return row == null ? null : Cql.blob(row, 0);
             });
   }

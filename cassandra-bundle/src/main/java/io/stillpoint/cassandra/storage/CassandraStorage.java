@@ -32,8 +32,10 @@ import io.stillpoint.cassandra.catalog.TableRecord;
 import io.stillpoint.cassandra.commit.CommitProtocol;
 import io.stillpoint.cassandra.cql.CqlErrors;
 import io.stillpoint.cassandra.cql.Database;
+import io.stillpoint.cassandra.cql.ReplyLimits;
 import io.stillpoint.cassandra.layout.Schema;
 import io.stillpoint.support.concurrent.BlockingCalls;
+import io.stillpoint.support.concurrent.LargeReads.TurnNeededException;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.support.drop.DropPoller;
 import io.stillpoint.support.drop.WakeReason;
@@ -42,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -80,6 +83,7 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
   private final AsyncPointReader asyncPoints;
   private final RangeReader ranges;
   private final BlockingCalls calls;
+  private final ReplyLimits replies = new ReplyLimits();
 
   /** Creates the storage. The caller must close it before the database. */
   public CassandraStorage(
@@ -218,19 +222,29 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
             ? null
             : definitions.cached(revisions.get(0));
     if (table == null) {
-      return calls.submit(
-          deadline,
-          () ->
-              verified(
-                  revisions,
-                  deadline,
-                  tables -> points.readEach(tables, keys, consistent, deadline)));
+      return readOnThread(revisions, keys, consistent, deadline);
     }
     ReadKey key = keys.get(0);
-    return Stages.call(
+    return Stages.recover(
+        Stages.call(
+            () ->
+                asyncPoints.read(
+                    revisions.get(0), table.space(key.space()), key.key(), consistent, deadline)),
+        failure ->
+            failure instanceof TurnNeededException
+                ? readOnThread(revisions, keys, consistent, deadline)
+                : CompletableFuture.failedStage(failure));
+  }
+
+  private CompletionStage<List<Entry>> readOnThread(
+      List<TableRevision> revisions, List<ReadKey> keys, boolean consistent, Deadline deadline) {
+    return calls.submit(
+        deadline,
         () ->
-            asyncPoints.read(
-                revisions.get(0), table.space(key.space()), key.key(), consistent, deadline));
+            verified(
+                revisions,
+                deadline,
+                tables -> points.readEach(tables, keys, consistent, deadline)));
   }
 
   @Override
@@ -268,18 +282,21 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
         deadline,
         () -> {
           batch.requireWithin(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES);
-          try {
-            CommitOutcome outcome =
-                withTables(
-                    batch.tables(), deadline, tables -> writer.commit(tables, batch, deadline));
-            if (outcome instanceof CommitOutcome.Mismatch) {
-              verify(batch.tables(), deadline);
-            }
-            return outcome;
-          } catch (StaleTableException e) {
-            return e.outcome();
-          }
+          return replies.call(deadline, () -> write(batch, deadline));
         });
+  }
+
+  private CommitOutcome write(Batch batch, Deadline deadline) {
+    try {
+      CommitOutcome outcome =
+          withTables(batch.tables(), deadline, tables -> writer.commit(tables, batch, deadline));
+      if (outcome instanceof CommitOutcome.Mismatch) {
+        verify(batch.tables(), deadline);
+      }
+      return outcome;
+    } catch (StaleTableException e) {
+      return e.outcome();
+    }
   }
 
   @Override
@@ -314,9 +331,13 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
   private <T> T verified(
       List<TableRevision> revisions, Deadline deadline, Function<Tables, T> read) {
     try {
-      T result = withTables(revisions, deadline, read);
-      verify(revisions, deadline);
-      return result;
+      return replies.call(
+          deadline,
+          () -> {
+            T result = withTables(revisions, deadline, read);
+            verify(revisions, deadline);
+            return result;
+          });
     } catch (StaleTableException e) {
       throw e.outcome().exception();
     }

@@ -38,12 +38,21 @@ final class RangeReader {
   /** Fewer partitions say nothing about the rest of the ring. */
   private static final int MIN_PARTITIONS = 5;
 
+  /** The first fetch from a space of unknown items. Cassandra builds each reply in its own heap. */
+  private static final int UNKNOWN_FETCH_ROWS = 2;
+
+  /** Bounds what is remembered of deleted tables. */
+  private static final int MAX_SPACES = 50_000;
+
   private final Database database;
   private final CommitProtocol protocol;
   private final OutboxReader outbox;
 
-  /** The rows to fetch first in each space whose latest rows were too large for the default. */
-  private final Map<Space, Integer> smallerFetches = new ConcurrentHashMap<>();
+  /**
+   * The rows to fetch first in each space, going by its latest rows. This spares Cassandra replies
+   * that the server would discard.
+   */
+  private final Map<Space, Integer> firstFetches = new ConcurrentHashMap<>();
 
   RangeReader(Database database, CommitProtocol protocol, OutboxReader outbox) {
     this.database = database;
@@ -63,14 +72,19 @@ final class RangeReader {
     }
     RowScanner scanner =
         RowScanner.open(database, space, request.range(), request.consistent(), deadline);
-    scanner.fetchRows(smallerFetches.getOrDefault(space, RowScanner.FIRST_FETCH_ROWS));
+    int unknown =
+        Schema.isPooled(space.number()) ? UNKNOWN_FETCH_ROWS : RowScanner.FIRST_FETCH_ROWS;
+    int first = firstFetches.getOrDefault(space, unknown);
+    scanner.fetchRows(first);
     try {
       return fill(scanner, request, deadline);
     } finally {
-      if (scanner.fetchRows() < RowScanner.FIRST_FETCH_ROWS) {
-        smallerFetches.put(space, scanner.fetchRows());
-      } else {
-        smallerFetches.remove(space);
+      int next = Math.min(scanner.fetchRows(), RowScanner.FIRST_FETCH_ROWS);
+      if (next != first) {
+        if (firstFetches.size() >= MAX_SPACES) {
+          firstFetches.clear();
+        }
+        firstFetches.put(space, next);
       }
     }
   }

@@ -10,6 +10,7 @@ import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.layout.RowRange;
 import io.stillpoint.cassandra.layout.Space;
 import io.stillpoint.cassandra.layout.StoredRow;
+import io.stillpoint.support.concurrent.LargeReads.TurnNeededException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -124,7 +125,7 @@ final class RowScanner implements RowSource {
   private Pending request(int wanted) {
     int limit = Math.min(wanted, fetchRows);
     return new Pending(
-        limit, database.send(remaining.get(0).select(limit).consistent(consistent), deadline));
+        limit, database.read(remaining.get(0).select(limit).consistent(consistent), deadline));
   }
 
   @Override
@@ -143,6 +144,9 @@ final class RowScanner implements RowSource {
       // The buffer was empty before, and buffer() discards the rows that do not fit.
       boolean keptAll = fetched.size() == received;
       return reachedEnd && keptAll ? List.of() : range.after(fetched.getLast().key());
+    } catch (TurnNeededException e) {
+      fetchRows = Math.max(1, limit / 8);
+      throw e;
     } catch (TransientException e) {
       if (CqlErrors.isResponseTooLarge(e) && limit > 1) {
         fetchRows = Math.max(1, limit / 8);
@@ -174,6 +178,9 @@ final class RowScanner implements RowSource {
     }
     if (largest > 0) {
       fetchRows = Math.min(MAX_FETCH_ROWS, 1 + FETCH_BYTES / scanners / largest);
+    } else if (!fetched.isEmpty()) {
+      // A run of deleted rows must not be read in the small steps that suit large rows.
+      fetchRows = Math.max(fetchRows, Math.min(2 * fetchRows, FIRST_FETCH_ROWS / scanners));
     }
   }
 }

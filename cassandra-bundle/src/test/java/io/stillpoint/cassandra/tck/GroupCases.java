@@ -79,6 +79,21 @@ abstract class GroupCases extends TwoServerCases {
   }
 
   @Test
+  @Tag("NET-3")
+  void commitsSeparatelyIfRowIsTooLargeForGroup() {
+    String large = "x".repeat(1 << 20);
+    put(table.at(), B, large);
+    var small = enqueue(TIMEOUT, indexed(A, Expectation.absent()));
+    var replacing = enqueue(TIMEOUT, putting(B, Expectation.any(), "new").wantingOld());
+    first.held().resume();
+
+    assertInstanceOf(CommitOutcome.Applied.class, small.join());
+    var applied = assertInstanceOf(CommitOutcome.Applied.class, replacing.join());
+    assertEquals(text(large), applied.old().get(0).value());
+    assertEquals("new", value(table.at(), B));
+  }
+
+  @Test
   void recoversOnlyBatchesWhoseExpectationsHeld() {
     var unused = enqueue(TIMEOUT, indexed(A, Expectation.absent()));
     CompletableFuture<CommitOutcome> rejected = enqueue(TIMEOUT, indexed(B, Expectation.absent()));

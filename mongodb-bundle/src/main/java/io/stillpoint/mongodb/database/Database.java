@@ -15,6 +15,7 @@ import com.mongodb.connection.ServerDescription;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.support.concurrent.Backoff;
+import io.stillpoint.support.concurrent.LargeReads;
 import io.stillpoint.support.concurrent.Retry;
 import java.io.IOException;
 import java.time.Duration;
@@ -60,6 +61,7 @@ public final class Database implements AutoCloseable {
   private final MongoDatabase data;
   private final MongoDatabase admin;
   private final CallExecutor calls;
+  private final LargeReads largeReads = new LargeReads();
   private final LongAdder retries = new LongAdder();
   private final RouterSelector routers = new RouterSelector();
   private volatile int shards;
@@ -94,6 +96,10 @@ public final class Database implements AutoCloseable {
    */
   String applicationName() {
     return "stillpoint:" + address.database();
+  }
+
+  public LargeReads largeReads() {
+    return largeReads;
   }
 
   public CallExecutor calls() {

@@ -110,9 +110,11 @@ public final class ReadView implements DocumentReader {
    * Runs find commands for one collection as a single command, in their order. Not for a consistent
    * view of a sharded cluster.
    *
+   * @param projection applies to the documents of all commands
    * @return all their documents by ID, or empty if those do not fit in one reply
    */
-  public Optional<NavigableMap<String, BsonDocument>> queryTogether(List<BsonDocument> finds) {
+  public Optional<NavigableMap<String, BsonDocument>> queryTogether(
+      List<BsonDocument> finds, BsonDocument projection) {
     if (needsShardBarriers) {
       throw new IllegalStateException("a union of queries does not pass the shards' barriers");
     }
@@ -121,6 +123,7 @@ public final class ReadView implements DocumentReader {
     for (BsonDocument find : finds.subList(1, finds.size())) {
       pipeline.add(document("$unionWith", document("coll", collection, "pipeline", stages(find))));
     }
+    pipeline.add(document("$project", projection));
     BsonDocument command =
         document(
             "aggregate",

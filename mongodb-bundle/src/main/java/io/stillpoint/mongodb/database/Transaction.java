@@ -67,6 +67,11 @@ public final class Transaction implements DocumentReader, AutoCloseable {
     return !call.hasFailed() && calls.add(call);
   }
 
+  /** Undoes {@link #enlist} for a call whose changes the body omits. */
+  public void delist(Call<?> call) {
+    calls.remove(call);
+  }
+
   /** Records that the transaction passes a table's fence. Returns true the first time. */
   public boolean noteFencePassed(TableRevision table) {
     return passedFences.add(table);

@@ -11,8 +11,10 @@ import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.mongodb.database.DocumentReader;
 import io.stillpoint.mongodb.database.Documents;
+import io.stillpoint.mongodb.database.ShardKey;
 import io.stillpoint.support.segment.SegmentIndexer;
 import java.util.HexFormat;
+import java.util.List;
 import org.bson.BSONException;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -117,6 +119,27 @@ public final class EntryDocuments {
   /** Returns a reader that omits the entries' values. */
   public static DocumentReader withoutValues(DocumentReader reader) {
     return find -> reader.query(find.append("projection", document(VALUE, 0)));
+  }
+
+  /** Returns a reader that applies {@link #omittingValuesOver}. */
+  public static DocumentReader withValuesUpTo(int maxBytes, DocumentReader reader) {
+    return find -> reader.query(find.append("projection", omittingValuesOver(maxBytes)));
+  }
+
+  /**
+   * Returns a projection that replaces each larger value with its length, because MongoDB cannot
+   * limit a reply by bytes. It keeps the revision of a fence that is read with the entries.
+   */
+  public static BsonDocument omittingValuesOver(int maxBytes) {
+    BsonDocument length = document("$binarySize", "$" + VALUE);
+    BsonDocument isLarge = document("$gt", List.of(length, maxBytes));
+    return document(VERSION, 1, ShardKey.FIELD, 1, "revision", 1)
+        .append(VALUE, document("$cond", List.of(isLarge, length, "$" + VALUE)));
+  }
+
+  /** Returns the length of a value that {@link #omittingValuesOver} has omitted, or else 0. */
+  public static int omittedBytes(BsonDocument stored) {
+    return stored.get(VALUE) instanceof BsonInt32 length ? length.getValue() : 0;
   }
 
   /** Returns the size of an entry's key and value, as the SPI's limits count it. */

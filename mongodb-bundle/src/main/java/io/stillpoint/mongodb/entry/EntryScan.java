@@ -37,6 +37,7 @@ public final class EntryScan {
   private int entryBytes;
   private boolean exhausted;
   private boolean indexed;
+  private boolean metLargeValue;
 
   /**
    * Creates a scan.
@@ -72,13 +73,19 @@ public final class EntryScan {
     return exhausted;
   }
 
+  /** Returns whether a chunk was discarded because its reader had omitted a large value. */
+  public boolean hasMetLargeValue() {
+    return metLargeValue;
+  }
+
   /** Returns the mean entry size in the latest chunk. */
   public int entryBytes() {
     return entryBytes;
   }
 
   /**
-   * Reads the next chunk, which is empty only if it is the last.
+   * Reads the next chunk, which is empty only if it is the last or {@linkplain #hasMetLargeValue
+   * was discarded}.
    *
    * @param targetBytes the intended size. If entries are larger than expected, the chunk can reach
    *     16 MiB
@@ -113,6 +120,12 @@ public final class EntryScan {
   }
 
   private List<Entry> advance(QueryResult result, int limit) {
+    long omitted = result.documents().stream().mapToLong(EntryDocuments::omittedBytes).sum();
+    if (omitted > 0 && !metLargeValue) {
+      metLargeValue = true;
+      entryBytes = (int) Math.max(entryBytes, omitted / result.documents().size());
+      return List.of();
+    }
     List<Entry> entries = new ArrayList<>(result.documents().size());
     long bytes = 0;
     for (BsonDocument stored : result.documents()) {

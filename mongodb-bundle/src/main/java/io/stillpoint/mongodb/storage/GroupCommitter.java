@@ -16,6 +16,8 @@ import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.mongodb.database.Transaction;
 import io.stillpoint.mongodb.entry.EntryDocuments;
 import io.stillpoint.support.concurrent.Failures;
+import io.stillpoint.support.concurrent.LargeReads;
+import io.stillpoint.support.concurrent.LargeReads.TurnNeededException;
 import io.stillpoint.support.concurrent.RequestBatcher;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
@@ -32,7 +34,8 @@ import java.util.concurrent.atomic.LongAdder;
  * Commits concurrent batches for the same tables in one transaction, so that they share its round
  * trips and its journal sync. A batch that stays on one shard joins only others of that shard,
  * which avoids a two-phase commit. Batches are evaluated in arrival order. No outcome is reported
- * before the transaction is durable. Thread-safe.
+ * before the transaction is durable. A batch whose outcome proves to include {@linkplain LargeReads
+ * large values} is left out, and commits alone afterward. Thread-safe.
  */
 final class GroupCommitter {
   /** A batch of this size fills a group alone, so MongoDB cannot reject others along with it. */
@@ -121,6 +124,20 @@ final class GroupCommitter {
   }
 
   private void execute(List<Commit> group) {
+    int changes = group.stream().mapToInt(commit -> commit.batch().changes().size()).sum();
+    execute(group, LargeReads.valueLimit((long) group.size() * LargeReads.BYTES_PER_CALL, changes));
+  }
+
+  private void executeLarge(Commit commit) {
+    try (LargeReads.Turn turn = database.largeReads().newTurn(commit.deadline())) {
+      turn.take();
+      execute(List.of(commit), Integer.MAX_VALUE);
+    } catch (RuntimeException | Error e) {
+      commit.fail(e);
+    }
+  }
+
+  private void execute(List<Commit> group, int maxValueBytes) {
     Deadline deadline = RequestBatcher.latestDeadline(group);
     List<Change> changes = changes(group);
     ContendedEntries.Tracker tracker = contended.track(group.get(0).batch().tables(), changes);
@@ -131,13 +148,19 @@ final class GroupCommitter {
               deadline,
               () ->
                   database.transact(
-                      deadline, transaction -> apply(transaction, group, tracker, deadline)));
+                      deadline,
+                      transaction -> apply(transaction, group, tracker, maxValueBytes, deadline)));
       if (!outcomes.isEmpty()) {
         transactions.increment();
         batches.add(outcomes.size());
         singleShardBatches.add(group.get(0).groupKey().shard().isEmpty() ? 0 : outcomes.size());
       }
       outcomes.forEach(Call::complete);
+      for (Commit commit : group) {
+        if (!outcomes.containsKey(commit.call()) && !commit.call().hasFailed()) {
+          database.calls().execute(() -> executeLarge(commit));
+        }
+      }
     } catch (StaleTableException e) {
       group.forEach(commit -> commit.call().complete(e.outcome()));
     }
@@ -147,6 +170,7 @@ final class GroupCommitter {
       Transaction transaction,
       List<Commit> group,
       ContendedEntries.Tracker tracker,
+      int maxValueBytes,
       Deadline deadline) {
     List<Commit> live = group.stream().filter(commit -> transaction.enlist(commit.call())).toList();
     if (live.isEmpty()) {
@@ -157,11 +181,19 @@ final class GroupCommitter {
       chooseCoordinator(transaction, live.get(0).batch(), deadline);
     }
     WriteSets writeSets =
-        new WriteSets(transaction, tables, live.get(0).batch().tables(), changes(live), deadline);
+        new WriteSets(
+            transaction,
+            tables,
+            live.get(0).batch().tables(),
+            changes(live),
+            maxValueBytes,
+            deadline);
     Map<Call<CommitOutcome>, CommitOutcome> outcomes = new LinkedHashMap<>();
     for (Commit commit : live) {
       try {
         outcomes.put(commit.call(), writeSets.evaluate(commit.batch()));
+      } catch (TurnNeededException e) {
+        transaction.delist(commit.call());
       } catch (InternalException e) {
         // The transaction restarts without this batch.
         commit.fail(e);

@@ -120,7 +120,8 @@ final class KeyLocker {
     private CommitOutcome attempt(Transaction transaction) {
       tracker.writeContended(transaction, expiry);
       if (!granted) {
-        WriteSets locked = new WriteSets(transaction, tables, revisions, checks, expiry);
+        WriteSets locked =
+            new WriteSets(transaction, tables, revisions, checks, Integer.MAX_VALUE, expiry);
         List<@Nullable Entry> entries = checks.stream().map(locked::current).toList();
         locked.write();
         awaitDurable(entries);
@@ -129,7 +130,8 @@ final class KeyLocker {
       }
       Batch batch = awaitBatch();
       WriteSets writeSets =
-          new WriteSets(transaction, tables, batch.tables(), batch.changes(), expiry);
+          new WriteSets(
+              transaction, tables, batch.tables(), batch.changes(), Integer.MAX_VALUE, expiry);
       CommitOutcome result = writeSets.evaluate(batch);
       writeSets.write();
       if (expiry.hasPassed()) {

@@ -1,11 +1,13 @@
 package io.stillpoint.mongodb.storage;
 
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.mongodb.database.DocumentReader;
 import io.stillpoint.mongodb.entry.EntryDocuments;
 import io.stillpoint.mongodb.entry.EntryScan;
+import io.stillpoint.support.concurrent.LargeReads;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -48,12 +50,27 @@ final class PageScan {
     }
   }
 
-  /** Reads the chunks that are still missing. */
-  void finish(DocumentReader reader) {
+  /** Reads the chunks that are still missing. Takes the turn if their values prove large. */
+  void finish(DocumentReader reader, LargeReads.Turn turn) {
     while (!isComplete()) {
       int wanted = Math.min(MAX_CHUNK_ENTRIES, request.maxEntries() - entries.size()) + 1;
-      add(scan.next(reader, wanted, Math.max(0, remainingBytes)));
+      long bytes = Math.max(0, remainingBytes);
+      if (scan.hasMetLargeValue()) {
+        turn.take();
+        add(scan.next(reader, wanted, bytes));
+      } else {
+        add(scan.next(limited(reader, wanted, bytes), wanted, bytes));
+      }
     }
+  }
+
+  /** The engine has reserved the page's own bytes, so a chunk may have those in addition. */
+  private DocumentReader limited(DocumentReader reader, int wanted, long bytes) {
+    long allowed = Math.min(bytes, Integer.MAX_VALUE) + LargeReads.BYTES_PER_CALL;
+    return request.fetch() == Fetch.VALUES
+        ? EntryDocuments.withValuesUpTo(
+            LargeReads.valueLimit(allowed, scan.limit(wanted, bytes)), reader)
+        : reader;
   }
 
   Page page() {

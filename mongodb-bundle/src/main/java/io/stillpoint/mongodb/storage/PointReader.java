@@ -15,6 +15,8 @@ import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.mongodb.database.DocumentReader;
 import io.stillpoint.mongodb.database.ReadView;
 import io.stillpoint.mongodb.entry.EntryDocuments;
+import io.stillpoint.support.concurrent.LargeReads;
+import io.stillpoint.support.concurrent.LargeReads.TurnNeededException;
 import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.support.concurrent.RequestBatcher;
 import java.util.HashMap;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Groups concurrent reads by key into one query per table, and keeps the reads of different shards
- * apart. Thread-safe.
+ * apart. A read whose values prove {@linkplain LargeReads large} runs again alone. Thread-safe.
  */
 final class PointReader {
   /** The assumed size of an entry, which limits the number of keys in a group. */
@@ -56,6 +58,9 @@ final class PointReader {
     @Nullable Entry entry(ReadKey key) {
       record.requireSpace(key.space());
       BsonDocument stored = documents.get(EntryDocuments.id(key.space(), key.key()));
+      if (stored != null && EntryDocuments.omittedBytes(stored) > 0) {
+        throw new TurnNeededException();
+      }
       return stored == null
           ? null
           : EntryDocuments.decode(record.collection(), stored, Fetch.VALUES);
@@ -86,29 +91,45 @@ final class PointReader {
   }
 
   private void execute(List<Read> group) {
-    Deadline deadline = RequestBatcher.latestDeadline(group);
-    Map<TableId, Fetched> fetched;
-    try {
-      fetched =
-          database.read(
-              group.get(0).groupKey().consistent(), deadline, view -> fetch(view, group, deadline));
-    } catch (StaleTableException e) {
-      throw e.outcome().exception();
-    }
+    Map<TableId, Fetched> fetched = fetch(group, LargeReads.BYTES_PER_CALL);
     for (Read read : group) {
       try {
-        read.call()
-            .complete(
-                read.keys().stream()
-                    .map(key -> Lookups.require(fetched, key.table()).entry(key))
-                    .toList());
+        read.call().complete(entries(read, fetched));
+      } catch (TurnNeededException e) {
+        database.calls().start(read.call(), call -> readLarge(read));
       } catch (InternalException e) {
         read.fail(e);
       }
     }
   }
 
-  private Map<TableId, Fetched> fetch(ReadView view, List<Read> group, Deadline deadline) {
+  private List<Entry> readLarge(Read read) {
+    try (LargeReads.Turn turn = database.largeReads().newTurn(read.deadline())) {
+      turn.take();
+      return entries(read, fetch(List.of(read), Integer.MAX_VALUE));
+    }
+  }
+
+  private static List<Entry> entries(Read read, Map<TableId, Fetched> fetched) {
+    return read.keys().stream()
+        .map(key -> Lookups.require(fetched, key.table()).entry(key))
+        .toList();
+  }
+
+  private Map<TableId, Fetched> fetch(List<Read> group, int maxValueBytes) {
+    Deadline deadline = RequestBatcher.latestDeadline(group);
+    try {
+      return database.read(
+          group.get(0).groupKey().consistent(),
+          deadline,
+          view -> fetch(view, group, maxValueBytes, deadline));
+    } catch (StaleTableException e) {
+      throw e.outcome().exception();
+    }
+  }
+
+  private Map<TableId, Fetched> fetch(
+      ReadView view, List<Read> group, int maxValueBytes, Deadline deadline) {
     List<Lookup> lookups =
         group.get(0).groupKey().tables().stream()
             .map(table -> plan(tables.resolve(table, deadline), group))
@@ -116,7 +137,8 @@ final class PointReader {
     view.prepare(reader -> lookups.forEach(lookup -> lookup.run(reader)));
     Map<TableId, Fetched> fetched = new HashMap<>();
     for (Lookup lookup : lookups) {
-      Map<String, BsonDocument> found = lookup.run(view);
+      Map<String, BsonDocument> found =
+          lookup.run(EntryDocuments.withValuesUpTo(maxValueBytes, view));
       tables.check(found.get(lookup.fence()), lookup.record());
       fetched.put(lookup.record().table().id(), new Fetched(lookup.record(), found));
     }

@@ -17,6 +17,7 @@ import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.mongodb.database.DocumentReader;
 import io.stillpoint.mongodb.database.ReadView;
 import io.stillpoint.mongodb.entry.EntryDocuments;
+import io.stillpoint.support.concurrent.LargeReads;
 import io.stillpoint.support.concurrent.RequestBatcher;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,7 +124,11 @@ final class QueryReader {
     chunks.forEach(chunk -> finds.add(chunk.page().scan().command(chunk.limit())));
     // The fence comes last, because a collection that is dropped meanwhile reads as empty.
     finds.add(DocumentReader.findCommand(record.collection(), fence));
-    return view.queryTogether(finds)
+    int maxValueBytes =
+        LargeReads.valueLimit(
+            (long) group.size() * LargeReads.BYTES_PER_CALL,
+            chunks.stream().mapToInt(Chunk::limit).sum());
+    return view.queryTogether(finds, EntryDocuments.omittingValuesOver(maxValueBytes))
         .map(
             documents -> {
               tables.check(documents.get(fence), record);
@@ -161,9 +166,9 @@ final class QueryReader {
   }
 
   private Page resume(Chunk chunk, Reply reply) {
-    try {
+    try (LargeReads.Turn turn = database.largeReads().newTurn(chunk.query().deadline())) {
       ReadView view = ReadView.at(database, reply.time(), chunk.query().deadline());
-      chunk.page().finish(view);
+      chunk.page().finish(view, turn);
       tables.check(view, reply.record(), reply.fence());
       return chunk.page().page();
     } catch (MongoException e) {

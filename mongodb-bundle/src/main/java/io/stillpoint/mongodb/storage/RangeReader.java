@@ -15,6 +15,7 @@ import io.stillpoint.mongodb.database.MongoErrors;
 import io.stillpoint.mongodb.entry.EntryDocuments;
 import io.stillpoint.mongodb.entry.EntryScan;
 import io.stillpoint.mongodb.entry.SegmentIndex;
+import io.stillpoint.support.concurrent.LargeReads;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -67,6 +68,13 @@ final class RangeReader {
   }
 
   private Page read(RangeRequest request, boolean indexed, Deadline deadline) {
+    try (LargeReads.Turn turn = database.largeReads().newTurn(deadline)) {
+      return read(request, indexed, turn, deadline);
+    }
+  }
+
+  private Page read(
+      RangeRequest request, boolean indexed, LargeReads.Turn turn, Deadline deadline) {
     return database.read(
         request.consistent(),
         deadline,
@@ -76,10 +84,10 @@ final class RangeReader {
               tables.fenceNear(record, EntryDocuments.id(request.space(), request.range().first()));
           view.prepare(
               reader -> {
-                scan(reader, record, request, indexed);
+                scan(reader, record, request, indexed, turn);
                 reader.findById(record.collection(), fence);
               });
-          Page page = scan(view, record, request, indexed);
+          Page page = scan(view, record, request, indexed, turn);
           tables.check(view, record, fence);
           record.requireSpace(request.space());
           return page;
@@ -87,12 +95,16 @@ final class RangeReader {
   }
 
   private Page scan(
-      DocumentReader reader, TableRecord record, RangeRequest request, boolean indexed) {
+      DocumentReader reader,
+      TableRecord record,
+      RangeRequest request,
+      boolean indexed,
+      LargeReads.Turn turn) {
     PageScan page = start(record, request);
     if (indexed) {
       page.scan().useSegmentIndex();
     }
-    page.finish(reader);
+    page.finish(reader, turn);
     noteEntryBytes(request, page);
     return page.page();
   }

@@ -12,10 +12,12 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.mongodb.catalog.FencedTables;
 import io.stillpoint.mongodb.catalog.TableRecord;
+import io.stillpoint.mongodb.database.DocumentReader;
 import io.stillpoint.mongodb.database.Documents;
 import io.stillpoint.mongodb.database.ShardKey;
 import io.stillpoint.mongodb.database.Transaction;
 import io.stillpoint.mongodb.entry.EntryDocuments;
+import io.stillpoint.support.concurrent.LargeReads.TurnNeededException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -55,7 +57,7 @@ final class WriteSet {
   private final Map<String, BsonValue> shardKeys = new HashMap<>();
 
   /** Reads the entries that the changes need. Unconditional writes need none. */
-  WriteSet(Transaction transaction, TableRecord record, List<Change> changes) {
+  WriteSet(Transaction transaction, TableRecord record, List<Change> changes, int maxValueBytes) {
     this.record = record;
     List<Change> guarded = new ArrayList<>();
     for (Change change : changes) {
@@ -71,7 +73,8 @@ final class WriteSet {
         needed.add(id);
       }
     }
-    stored = new HashMap<>(transaction.findByIds(record.collection(), needed));
+    DocumentReader reader = EntryDocuments.withValuesUpTo(maxValueBytes, transaction);
+    stored = new HashMap<>(reader.findByIds(record.collection(), needed));
     readGuarded(transaction, guarded);
     // A consumer of the outbox does not know the owners.
     shardKeys.replaceAll((id, key) -> stored.getOrDefault(id, document()).get(ShardKey.FIELD, key));
@@ -109,6 +112,8 @@ final class WriteSet {
   /**
    * Returns the entry that a change sees, or null if it is absent or the change does not depend on
    * it.
+   *
+   * @throws TurnNeededException if the outcome would have to include an omitted value
    */
   @Nullable Entry current(Change change) {
     record.requireSpace(change.space());
@@ -120,9 +125,16 @@ final class WriteSet {
       return changed.get(id);
     }
     BsonDocument document = stored.get(id);
-    return document == null
-        ? null
-        : EntryDocuments.decode(record.collection(), document, Fetch.VALUES);
+    if (document == null) {
+      return null;
+    }
+    boolean omitted = EntryDocuments.omittedBytes(document) > 0;
+    Entry entry =
+        EntryDocuments.decode(record.collection(), document, omitted ? Fetch.KEYS : Fetch.VALUES);
+    if (omitted && (change.wantOld() || !change.expectation().isMetBy(entry))) {
+      throw new TurnNeededException();
+    }
+    return entry;
   }
 
   /** Applies a change in memory, so that later batches of the group see it. */

@@ -21,12 +21,13 @@ final class WriteSets {
   private final FencedTables tables;
   private final Map<TableId, WriteSet> byTable = new HashMap<>();
 
-  /** Reads the entries that the changes need. */
+  /** Reads the entries that the changes need, but omits values of over {@code maxValueBytes}. */
   WriteSets(
       Transaction transaction,
       FencedTables tables,
       List<TableRevision> revisions,
       List<Change> changes,
+      int maxValueBytes,
       Deadline deadline) {
     this.transaction = transaction;
     this.tables = tables;
@@ -34,7 +35,8 @@ final class WriteSets {
       List<Change> ofTable =
           changes.stream().filter(change -> change.table().equals(table.table())).toList();
       byTable.put(
-          table.table(), new WriteSet(transaction, tables.resolve(table, deadline), ofTable));
+          table.table(),
+          new WriteSet(transaction, tables.resolve(table, deadline), ofTable, maxValueBytes));
     }
   }
 

@@ -30,7 +30,8 @@ import java.util.stream.Collectors;
  * <p>A group skips a batch whose stripe is busy, and the batch joins a later group. If it is
  * skipped again, it waits for its locks on a connection of its own, so that other writers cannot
  * starve it. Only a quarter of the pool may wait like that; further batches keep trying in groups.
- * Likewise, only a third of the pool may wait for the table-wide locks of large batches.
+ * Likewise, only a third of the pool may wait for the table-wide locks of large batches. A batch
+ * that returns values too large for its group is skipped in the same way.
  *
  * <p>A group cannot skip a row that another program has locked, and times out instead. Later writes
  * of that row therefore form groups of their own, until one gets through. So do batches whose

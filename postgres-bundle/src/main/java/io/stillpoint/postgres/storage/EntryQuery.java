@@ -12,13 +12,16 @@ import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.catalog.StoredKey;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.postgres.database.Sql;
+import io.stillpoint.support.concurrent.LargeReads;
 import io.stillpoint.support.concurrent.Lookups;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * false     of the key    NULL      NULL   NULL        NULL            ...       ...
  * </pre>
  *
- * <p>A missing fence or entry has no row. Not thread-safe.
+ * <p>A missing fence or entry has no row. An entry's value is empty if the caller knows it already,
+ * and NULL if it is {@linkplain #omitLargeValues omitted}. Not thread-safe.
  */
 final class EntryQuery {
   private static final int IS_FENCE = 1;
@@ -50,6 +54,13 @@ final class EntryQuery {
   private static final int TRANSACTION_ID = 6;
   private static final int WRITE_ID = 7;
   private static final int VALUE = 8;
+
+  /** A group's values may take as much memory as the largest single item does. */
+  private static final long GROUP_BYTES = 4 << 20;
+
+  /** Follows a comparison with the known write ID. Measuring a value does not read it. */
+  private static final String VALUE_UNLESS_LARGE =
+      " THEN ''::bytea WHEN octet_length(value) <= ?::integer THEN value END";
 
   /** The columns from {@code revision} to {@code transaction_id} in an entry's row. */
   private static final String NO_FENCE = "NULL::bigint, NULL::text, NULL::boolean, NULL::text";
@@ -79,9 +90,11 @@ final class EntryQuery {
   private final Map<TableId, Set<Integer>> requiredSpaces = new HashMap<>();
   private final SortedMap<String, List<Lookup>> lookupsByRelation = new TreeMap<>();
   private final List<EntryKey> keys = new ArrayList<>();
+  private int maxValueBytes = Integer.MAX_VALUE;
 
   // The result.
   private final List<Entry> entries = new ArrayList<>();
+  private final Set<Entry> omitted = Collections.newSetFromMap(new IdentityHashMap<>(0));
   private final Map<TableId, Fence> fences = new HashMap<>();
   private final Set<TableId> tablesWithSpaces = new HashSet<>();
   private @Nullable String transactionId;
@@ -134,6 +147,21 @@ final class EntryQuery {
     entries.add(null);
   }
 
+  /**
+   * Bounds the result of a query that several calls share, which the driver receives as a whole.
+   * Call this after the last {@link #add}. A call whose entry {@link #isOmitted} must run again
+   * alone.
+   */
+  EntryQuery omitLargeValues() {
+    maxValueBytes = LargeReads.valueLimit(GROUP_BYTES, keys.size());
+    return this;
+  }
+
+  /** Returns whether one of the {@link #entries} lacks its value because of its size. */
+  boolean isOmitted(@Nullable Entry entry) {
+    return !omitted.isEmpty() && omitted.contains(entry);
+  }
+
   /** Runs the query in its own round trip. */
   EntryQuery run(Session session) throws SQLException {
     try (PreparedStatement select = session.prepare(appendTo(new Sql()));
@@ -172,7 +200,9 @@ final class EntryQuery {
   /** Avoids arrays, whose setup is a large part of the latency of a lone read. */
   private static void appendSingleEntry(Sql sql, String relation, Lookup lookup) {
     sql.append(
-            "SELECT false, 0, " + NO_FENCE + ", write_id, CASE WHEN write_id <> ? THEN value END")
+            "SELECT false, 0, "
+                + NO_FENCE
+                + ", write_id, CASE WHEN write_id = ? THEN ''::bytea ELSE value END")
         .bind(RowStatements.encode(lookup.knownWriteId()))
         .append(" FROM " + SELECT_STORED)
         .append(relation)
@@ -183,9 +213,10 @@ final class EntryQuery {
   }
 
   /** Sends the keys as parallel arrays, so that the text is the same for any number of keys. */
-  private static void appendEntries(Sql sql, String relation, List<Lookup> lookups) {
+  private void appendEntries(Sql sql, String relation, List<Lookup> lookups) {
     sql.append("SELECT false, ordinal, " + NO_FENCE + ", write_id,")
-        .append(" CASE WHEN write_id <> known_write_id THEN value END")
+        .append(" CASE WHEN write_id = known_write_id" + VALUE_UNLESS_LARGE)
+        .bind(maxValueBytes)
         .append(" FROM (SELECT unnest(?::integer[]) AS ordinal,")
         .bind(lookups.stream().mapToInt(Lookup::ordinal).toArray())
         .append(" unnest(?::bytea[]) AS prefix,")
@@ -229,6 +260,9 @@ final class EntryQuery {
     entries.set(
         ordinal,
         new Entry(keys.get(ordinal), writeId, value == null ? Bytes.EMPTY : Bytes.wrap(value)));
+    if (value == null) {
+      omitted.add(entries.get(ordinal));
+    }
   }
 
   List<TableRevision> tables() {

@@ -2,7 +2,6 @@ package io.stillpoint.postgres.storage;
 
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
@@ -25,12 +24,15 @@ final class EntryReader {
     this.database = database;
   }
 
-  List<Entry> read(List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
+  /** Returns the query after it has run. If several calls share it, it omits large values. */
+  EntryQuery read(
+      List<TableRevision> tables, List<ReadKey> keys, boolean shared, Deadline deadline) {
     return readFenced(
         tables,
         session -> {
           keys.forEach(key -> requireUnlocked(key.table(), key.space()));
-          return EntryQuery.of(tables, keys).run(session).requireFences().entries();
+          EntryQuery query = EntryQuery.of(tables, keys);
+          return (shared ? query.omitLargeValues() : query).run(session).requireFences();
         },
         deadline);
   }

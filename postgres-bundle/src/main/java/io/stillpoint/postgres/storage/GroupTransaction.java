@@ -49,7 +49,7 @@ final class GroupTransaction {
     } else if (tables.stream()
         .noneMatch(table -> busy.contains(LockStripes.tableLock(table.table())))) {
       Iterator<Entry> stored = query.entries().iterator();
-      group.forEach(pending -> evaluate(pending, stored, busy, writes));
+      group.forEach(pending -> evaluate(pending, query, stored, busy, writes));
     }
     if (outcomes.values().stream().anyMatch(CommitOutcome.Applied.class::isInstance)) {
       Sql sql = new Sql();
@@ -65,7 +65,7 @@ final class GroupTransaction {
 
   /**
    * Returns the outcomes that hold if the transaction completes. A batch that was skipped for a
-   * busy lock has none.
+   * busy lock or a large value has none.
    */
   Map<PendingBatch, CommitOutcome> outcomes() {
     return outcomes;
@@ -88,7 +88,7 @@ final class GroupTransaction {
         }
       }
     }
-    return stripes.lockAndRead(session, mode, query);
+    return stripes.lockAndRead(session, mode, group.size() > 1 ? query.omitLargeValues() : query);
   }
 
   /** Returns the outcome of all batches if a table has changed, and otherwise null. */
@@ -104,11 +104,15 @@ final class GroupTransaction {
   }
 
   /**
-   * Evaluates one batch unless it lacks a lock. Consumes its entries from {@code stored} in either
-   * case.
+   * Evaluates one batch unless it lacks a lock or a value. Consumes its entries from {@code stored}
+   * in either case.
    */
   private void evaluate(
-      PendingBatch pending, Iterator<Entry> stored, Set<Long> busy, WriteSet writes) {
+      PendingBatch pending,
+      EntryQuery query,
+      Iterator<Entry> stored,
+      Set<Long> busy,
+      WriteSet writes) {
     IdentityHashMap<Change, Entry> current = new IdentityHashMap<>(pending.changes().size());
     boolean locked = true;
     for (RowChange row : pending.changes()) {
@@ -116,6 +120,9 @@ final class GroupTransaction {
       if (row.readsEntry()) {
         current.put(row.change(), writes.current(row, stored.next()));
       }
+    }
+    if (current.values().stream().anyMatch(query::isOmitted)) {
+      return;
     }
     if (locked) {
       CommitOutcome outcome = pending.batch().evaluate(current::get);

@@ -15,7 +15,9 @@ import java.util.function.Supplier;
 
 /**
  * Groups concurrent reads by key from the same tables into one statement. The reads remain strongly
- * consistent, because the statement starts after all of them were requested. Thread-safe.
+ * consistent, because the statement starts after all of them were requested. A read whose values
+ * prove too large for its group runs again alone, so the number of connections bounds the memory.
+ * Thread-safe.
  */
 final class GroupedReads {
   /** A second statement hides the network latency of the first. */
@@ -33,7 +35,9 @@ final class GroupedReads {
   private final BlockingCalls calls;
   private final RequestBatcher<PendingRead<Query, List<Entry>>> batcher;
 
-  /** The average value size in the latest group, used to estimate the size of new reads. */
+  /**
+   * The average value size in the latest complete result, used to estimate the size of new reads.
+   */
   private volatile long averageEntryBytes;
 
   /**
@@ -63,36 +67,55 @@ final class GroupedReads {
   }
 
   private List<Entry> run(Query query, Deadline deadline) {
-    return new EntryReader(database.get()).read(query.tables(), query.keys(), deadline);
+    return run(query, /* shared= */ false, deadline).entries();
+  }
+
+  private EntryQuery run(Query query, boolean shared, Deadline deadline) {
+    EntryQuery result =
+        new EntryReader(database.get()).read(query.tables(), query.keys(), shared, deadline);
+    long bytes = 0;
+    for (Entry entry : result.entries()) {
+      if (result.isOmitted(entry)) {
+        return result;
+      }
+      bytes += entry == null ? 0 : entry.value().length();
+    }
+    averageEntryBytes = bytes / Math.max(1, query.keys().size());
+    return result;
   }
 
   private void execute(List<PendingRead<Query, List<Entry>>> reads) {
     List<ReadKey> keys = new ArrayList<>();
     reads.forEach(read -> keys.addAll(read.query().keys()));
-    List<Entry> entries;
+    EntryQuery result;
     try {
-      entries =
+      result =
           run(
               new Query(reads.get(0).query().tables(), keys),
+              reads.size() > 1,
               RequestBatcher.earliestDeadline(reads));
     } catch (RuntimeException | Error e) {
       if (reads.size() == 1) {
         throw e;
       }
       // One read's short deadline or invalid key must not fail the others.
-      reads.forEach(read -> read.runAlone(calls, () -> run(read.query(), read.deadline())));
+      reads.forEach(this::runAlone);
       return;
     }
-    long bytes = 0;
-    for (Entry entry : entries) {
-      bytes += entry == null ? 0 : entry.value().length();
-    }
-    averageEntryBytes = bytes / keys.size();
     int from = 0;
     for (var read : reads) {
       int to = from + read.query().keys().size();
-      read.result().complete(new ArrayList<>(entries.subList(from, to)));
+      List<Entry> entries = new ArrayList<>(result.entries().subList(from, to));
+      if (entries.stream().anyMatch(result::isOmitted)) {
+        runAlone(read);
+      } else {
+        read.result().complete(entries);
+      }
       from = to;
     }
+  }
+
+  private void runAlone(PendingRead<Query, List<Entry>> read) {
+    read.runAlone(calls, () -> run(read.query(), read.deadline()));
   }
 }

@@ -143,6 +143,28 @@ class CommitterTest {
   }
 
   @Test
+  @Tag("NET-3")
+  void returnsEntriesThatAreTooLargeForGroup() throws Exception {
+    Bytes large = Bytes.wrap(new byte[3_000_000]);
+    for (String key : List.of("a", "b")) {
+      fixture.commit(Change.put(table, Spaces.ITEMS, key(key), Expectation.any(), large));
+    }
+    Entry old = read("a");
+    var outcomes =
+        inOneGroup(
+            () -> {
+              succeeding.add(startIndexedInsert("small"));
+              return List.of(start(put(Spaces.ITEMS, "a").wantingOld()), startIndexedInsert("b"));
+            });
+
+    assertAllApplied("a small batch commits beside large ones");
+    assertEquals(new CommitOutcome.Applied(Map.of(0, old)), await(outcomes.get(0)));
+    assertEquals(
+        new CommitOutcome.Mismatch(Map.of(0, new CommitOutcome.Current(read("b")))),
+        await(outcomes.get(1)));
+  }
+
+  @Test
   void commitsSingleWritesOfAllKindsTogether() throws Exception {
     fixture.commit(put(Spaces.ITEMS, "a"), put(Spaces.ITEMS, "b"));
     Expectation unchanged = Expectation.unchanged(read("a"));

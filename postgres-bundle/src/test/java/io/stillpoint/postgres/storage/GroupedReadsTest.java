@@ -52,7 +52,7 @@ class GroupedReadsTest {
     return new Entry(
         new EntryKey(Bytes.utf8("p"), Bytes.wrap(new byte[] {(byte) i})),
         WriteId.fresh(),
-        Bytes.wrap(new byte[i == LARGE_ENTRY ? ShortRange.MAX_VALUE_BYTES + 1 : i]));
+        Bytes.wrap(new byte[i == LARGE_ENTRY ? 3_000_000 : i]));
   }
 
   private <T> void expect(T expected, CompletionStage<T> read) {
@@ -71,7 +71,7 @@ class GroupedReadsTest {
             Spaces.ITEMS,
             new KeyRange.OfPartition(Bytes.utf8("p"), sorts, false),
             limit,
-            1 << 20,
+            4 << 20,
             Fetch.VALUES,
             true);
     expect(

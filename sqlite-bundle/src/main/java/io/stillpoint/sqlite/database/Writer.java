@@ -39,7 +39,10 @@ final class Writer {
       return false;
     }
 
-    /** Returns the approximate bytes written, which count toward the group's size limit. */
+    /**
+     * Returns the approximate bytes that the operation has written or holds in its result. They
+     * count toward the group's size limit.
+     */
     default long bytes() {
       return 0;
     }
@@ -278,8 +281,8 @@ final class Writer {
       for (WriteTask<?> task = firstTask; task != null; task = nextInGroup(start, bytes)) {
         if (task.start()) {
           group.add(task);
-          bytes += task.bytes();
           run(task);
+          bytes += task.bytes();
         }
       }
     } catch (SQLException e) {

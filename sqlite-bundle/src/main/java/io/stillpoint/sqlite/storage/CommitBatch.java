@@ -29,6 +29,7 @@ final class CommitBatch implements Database.Operation<CommitOutcome> {
   private final Catalog catalog;
   private final ItemCache cache;
   private final Batch batch;
+  private long bytesRead;
 
   CommitBatch(Catalog catalog, ItemCache cache, Batch batch) {
     this.catalog = catalog;
@@ -44,7 +45,7 @@ final class CommitBatch implements Database.Operation<CommitOutcome> {
 
   @Override
   public long bytes() {
-    return batch.bytes();
+    return batch.bytes() + bytesRead;
   }
 
   @Override
@@ -103,8 +104,11 @@ final class CommitBatch implements Database.Operation<CommitOutcome> {
   }
 
   private @Nullable Entry read(Connection connection, Change change) throws SQLException {
-    return PointReads.readEntry(
-        connection, catalog.require(change.table()), change.space(), change.key());
+    Entry entry =
+        PointReads.readEntry(
+            connection, catalog.require(change.table()), change.space(), change.key());
+    bytesRead += entry == null ? 0 : entry.value().length();
+    return entry;
   }
 
   private void write(Connection connection, Change change) throws SQLException {

@@ -7,7 +7,6 @@ import io.stillpoint.engine.backend.guard.BackendMonitor;
 import io.stillpoint.engine.backend.guard.CallCounters;
 import io.stillpoint.engine.backend.guard.ContractViolation;
 import io.stillpoint.engine.backend.guard.GuardedStorage;
-import io.stillpoint.engine.backend.guard.ReadQueue;
 import io.stillpoint.engine.backend.guard.WriteFailures;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.coordination.EpochMark;
@@ -50,8 +49,8 @@ public final class BackendServices {
   private final Map<Long, List<String>> excluded = new ConcurrentHashMap<>();
 
   /**
-   * Starts the calls of backends that might block (RT-6), and reads that have waited. The bulkheads
-   * and the quarantine bound its threads, which exit when idle.
+   * Starts the calls of backends that might block (RT-6). The bulkheads and the quarantine bound
+   * its threads, which exit when idle.
    */
   private final Executor handoffPool =
       new ThreadPoolExecutor(
@@ -61,8 +60,6 @@ public final class BackendServices {
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
           Threads.numberedFactory("stillpoint-backend-call"));
-
-  private final ReadQueue reads = new ReadQueue(Runtime.getRuntime().maxMemory(), handoffPool);
 
   private volatile Consumer<ContractViolation> violationListener = violation -> {};
   private volatile boolean closed;
@@ -116,8 +113,7 @@ public final class BackendServices {
         storage,
         declared.scanOrder(),
         monitor(declared.name()),
-        declared.nonBlocking() ? Runnable::run : handoffPool,
-        reads);
+        declared.nonBlocking() ? Runnable::run : handoffPool);
   }
 
   public void updateStorage(StorageEngine storage, Map<String, ?> properties) {

@@ -67,10 +67,6 @@ public final class BackendMonitor {
     return writeFailures;
   }
 
-  String instance() {
-    return instance;
-  }
-
   /** Returns a failure that carries the instance's name, which is all that clients learn of it. */
   StorageException attribute(StorageException failure) {
     return InstanceFailure.attribute(instance, failure);

@@ -23,7 +23,6 @@ import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.SpaceSize;
-import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
@@ -47,8 +46,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wraps a {@link StorageEngine} and enforces the storage contract. Unexpected exceptions and
  * invalid responses are reported and converted to a {@link StorageException}, so a backend bug
- * fails one call instead of returning wrong data to a client. Calls that return large items first
- * pass the {@link ReadQueue}.
+ * fails one call instead of returning wrong data to a client.
  */
 public final class GuardedStorage implements StorageEngine {
   /** Deadline for methods that must not block, so that the monitor notices if they do. */
@@ -61,23 +59,15 @@ public final class GuardedStorage implements StorageEngine {
   private final BackendMonitor monitor;
   private final Executor starter;
   private final ResponseValidator validator;
-  private final ReadQueue queue;
-  private final ItemSizes sizes = new ItemSizes();
 
   /**
    * Wraps a storage engine, whose calls the monitor then counts from zero.
    *
    * @param order the scan order that the instance declares
    * @param starter calls the methods that return a stage
-   * @param queue shared by all instances
    */
   public GuardedStorage(
-      StorageEngine storage,
-      ScanOrder order,
-      BackendMonitor monitor,
-      Executor starter,
-      ReadQueue queue) {
-    this.queue = queue;
+      StorageEngine storage, ScanOrder order, BackendMonitor monitor, Executor starter) {
     this.storage = storage;
     this.monitor = monitor;
     this.starter = starter;
@@ -238,7 +228,6 @@ public final class GuardedStorage implements StorageEngine {
 
   @Override
   public StoredTable create(NewTable table, Deadline deadline) {
-    sizes.recordEmpty(table.id(), table.spaces());
     return mutate("create", deadline, () -> storage.create(table, deadline));
   }
 
@@ -256,13 +245,10 @@ public final class GuardedStorage implements StorageEngine {
     return read(
         "tables",
         deadline,
-        () -> {
-          List<StoredTable> all = storage.tables(deadline);
-          sizes.retain(all);
-          return all.stream()
-              .filter(table -> !GenericStore.owns(table.id()) && !ProbeTables.includes(table))
-              .toList();
-        });
+        () ->
+            storage.tables(deadline).stream()
+                .filter(table -> !GenericStore.owns(table.id()) && !ProbeTables.includes(table))
+                .toList());
   }
 
   @Override
@@ -291,61 +277,28 @@ public final class GuardedStorage implements StorageEngine {
   @Override
   public CompletionStage<List<Entry>> read(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    return readKeys(keys, deadline, () -> storage.read(tables, keys, consistent, deadline));
+    return start("read", deadline, () -> storage.read(tables, keys, consistent, deadline), null)
+        .thenApply(entries -> requireValid("read", entries, validator.violation(keys, entries)));
   }
 
   @Override
   public CompletionStage<List<Entry>> readEach(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
-    return readKeys(keys, deadline, () -> storage.readEach(tables, keys, consistent, deadline));
-  }
-
-  private CompletionStage<List<Entry>> readKeys(
-      List<ReadKey> keys, Deadline deadline, Supplier<CompletionStage<List<Entry>>> call) {
-    Supplier<CompletionStage<List<Entry>>> read =
-        () ->
-            start("read", deadline, call, null)
-                .thenApply(found -> requireValid("read", found, validator.violation(keys, found)))
-                .thenApply(found -> sizes.record(keys, found));
-    return keys.isEmpty()
-        ? read.get()
-        : queue.submit(source(keys.get(0).table()), () -> sizes.estimate(keys), deadline, read);
-  }
-
-  private ReadQueue.Source source(TableId table) {
-    return new ReadQueue.Source(monitor.instance(), table);
+    return start("read", deadline, () -> storage.readEach(tables, keys, consistent, deadline), null)
+        .thenApply(entries -> requireValid("read", entries, validator.violation(keys, entries)));
   }
 
   @Override
   public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
-    return queue.submit(
-        source(request.table().table()),
-        () -> sizes.estimate(request),
-        deadline,
-        () ->
-            start("range", deadline, () -> storage.range(request, deadline), null)
-                .thenApply(page -> requireValid("range", page, validator.violation(request, page)))
-                .thenApply(page -> sizes.record(request, page)));
+    return start("range", deadline, () -> storage.range(request, deadline), null)
+        .thenApply(page -> requireValid("range", page, validator.violation(request, page)));
   }
 
   @Override
   public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
-    return queue.submit(
-        source(batch.changes().get(0).table()),
-        () -> sizes.estimate(batch),
-        deadline,
-        () -> startCommit(batch, deadline).thenApply(outcome -> sizes.record(batch, outcome)));
-  }
-
-  /** Returns whether a table holds the engine's own records, which never wait behind items. */
-  static boolean isMetadata(TableId table) {
-    return table.equals(SystemTables.STAMPS.id()) || GenericStore.owns(table);
-  }
-
-  private CompletionStage<CommitOutcome> startCommit(Batch batch, Deadline deadline) {
     Change first = batch.changes().get(0);
     TableId table = first.table();
-    boolean metadata = isMetadata(table);
+    boolean metadata = table.equals(SystemTables.STAMPS.id()) || GenericStore.owns(table);
     CompletionStage<CommitOutcome> commit =
         start(
             metadata ? "metadata commit" : "commit",
@@ -434,7 +387,6 @@ public final class GuardedStorage implements StorageEngine {
 
   @Override
   public void load(TableRevision table, int space, List<Entry> entries, Deadline deadline) {
-    entries.forEach(entry -> sizes.recordLoad(table.table(), space, entry));
     mutate(
         "load",
         deadline,
@@ -446,10 +398,6 @@ public final class GuardedStorage implements StorageEngine {
 
   @Override
   public void loadItems(TableRevision table, List<LoadedItem> items, Deadline deadline) {
-    for (LoadedItem item : items) {
-      sizes.recordLoad(table.table(), Spaces.ITEMS, item.item());
-      item.derived().forEach((space, entry) -> sizes.recordLoad(table.table(), space, entry));
-    }
     mutate(
         "load",
         deadline,

@@ -85,8 +85,7 @@ class GuardedStorageTest {
 
   private StorageEngine guarded(ScanOrder order, Behavior behavior) {
     StorageEngine storage = proxy(StorageEngine.class, method -> behavior.call());
-    return new GuardedStorage(
-        storage, order, monitor, Runnable::run, new ReadQueue(1L << 32, Runnable::run));
+    return new GuardedStorage(storage, order, monitor, Runnable::run);
   }
 
   private StorageEngine guarded(Behavior behavior) {

@@ -178,24 +178,22 @@ class ResponseMemoryTest {
     MemoryBudget budget = MemoryBudget.forResponses(32 << 20);
     CountDownLatch inStorage = new CountDownLatch(64);
     FaultyStorage storage = new FaultyStorage(sqlite.storage());
+    storage.beforeRange =
+        (real, deadline) -> {
+          inStorage.countDown();
+          try {
+            assertTrue(
+                inStorage.await(20, TimeUnit.SECONDS),
+                "all queries reach the backend concurrently");
+          } catch (InterruptedException e) {
+            throw new AssertionError(e);
+          }
+        };
     withSmallItems(
         budget,
         storage,
         () -> {
           String query = QUERY.replace("tab", "small") + ",'Limit':1}";
-          // The first reads show the server that the items are small.
-          IntStream.range(0, 10).forEach(i -> server.ok("Query", query));
-          storage.beforeRange =
-              (real, deadline) -> {
-                inStorage.countDown();
-                try {
-                  assertTrue(
-                      inStorage.await(20, TimeUnit.SECONDS),
-                      "all queries reach the backend concurrently");
-                } catch (InterruptedException e) {
-                  throw new AssertionError(e);
-                }
-              };
           List<CompletableFuture<Integer>> all =
               IntStream.range(0, 64)
                   .mapToObj(
