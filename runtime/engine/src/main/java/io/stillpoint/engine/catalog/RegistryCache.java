@@ -101,8 +101,15 @@ public final class RegistryCache {
     Instant start = backends.clock().instant();
     Deadline prompt = Deadline.after(TIMEOUT.dividedBy(2));
     try {
-      List<TableRegistration> rows = registry.listAllByPage(hanging ? LONG_TIMEOUT : TIMEOUT);
-      listing = Listing.of(rows, start);
+      Duration timeout = hanging ? LONG_TIMEOUT : TIMEOUT;
+      // Before the registry, because a creation registers its table and then completes its intent.
+      List<TableRegistration> unfinished = foundUnfinished(Deadline.after(timeout));
+      List<TableRegistration> rows = registry.listAllByPage(timeout);
+      Listing next = Listing.of(rows, start);
+      unfinished.stream()
+          .filter(row -> !next.ids().contains(row.table()))
+          .forEach(row -> next.found().put(key(row.account(), row.name()), row));
+      listing = next;
       if (failure != null) {
         LOG.info("The metadata store responds again");
       }
@@ -123,6 +130,22 @@ public final class RegistryCache {
       }
       throw e;
     }
+  }
+
+  /**
+   * Returns the found tables whose creation the outage has interrupted. Clients may be using them,
+   * so they must not vanish between the end of the outage and their registration.
+   */
+  private List<TableRegistration> foundUnfinished(Deadline deadline) {
+    if (listing.found().isEmpty()) {
+      return List.of();
+    }
+    return new TableIntents(metadata)
+        .active(deadline).stream()
+            .filter(intent -> intent.kind() == TableIntent.Kind.CREATE)
+            .map(TableIntent::registration)
+            .filter(listing.found()::containsValue)
+            .toList();
   }
 
   /** Returns whether the last listing timed out, so that requests should not wait for the store. */
@@ -187,8 +210,9 @@ public final class RegistryCache {
     }
     try {
       // Leave time for the table's instance.
-      return registry.find(
-          account, name, Deadline.after(Duration.ofNanos(deadline.remainingNanos() / 3 * 2)));
+      Deadline sooner = Deadline.after(Duration.ofNanos(deadline.remainingNanos() / 3 * 2));
+      TableRegistration found = listing.found().get(key);
+      return registry.find(account, name, sooner).or(() -> ifLive(found, deadline));
     } catch (StorageException | ServiceException e) {
       return Optional.of(recall(key, deadline).orElseThrow(() -> e));
     }

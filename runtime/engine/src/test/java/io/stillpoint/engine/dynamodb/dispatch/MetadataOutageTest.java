@@ -37,6 +37,8 @@ class MetadataOutageTest {
   /** Null while the store works. */
   private volatile Fault fault;
 
+  private volatile boolean refusesNewRows;
+
   /** Held to delay the server's calls to the store. */
   private final Object storeGate = new Object();
 
@@ -72,7 +74,7 @@ class MetadataOutageTest {
       Wait.pause(Duration.ofMillis(1));
     }
     synchronized (storeGate) {
-      if (fault != null) {
+      if (fault != null || (refusesNewRows && method.equals("create"))) {
         throw new TransientException("the store failed in " + method);
       }
     }
@@ -112,6 +114,23 @@ class MetadataOutageTest {
       }
       fault = null;
       assertEquals(400, put(server, "FarUnknown"));
+    }
+  }
+
+  @Test
+  void keepsServingFoundTableUntilItIsRegistered() {
+    try (ApiServer server = server()) {
+      server.engine.tables.revalidateAll();
+      refusesNewRows = true;
+      server.create("FarUnregistered");
+      fault = Fault.REFUSES;
+      await("the table serves", () -> put(server, "FarUnregistered") == 200);
+
+      fault = null;
+      server.engine.tables.revalidateAll();
+
+      assertEquals(200, put(server, "FarUnregistered"));
+      assertTrue(server.describe("FarUnregistered").contains("'TableStatus':'ACTIVE'"));
     }
   }
 
