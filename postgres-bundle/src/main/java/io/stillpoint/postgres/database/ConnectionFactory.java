@@ -93,6 +93,13 @@ final class ConnectionFactory implements DataSource {
 
   private static final String LOGIN_TIMEOUT_SECONDS = "5";
 
+  /**
+   * The driver counts its own work as login time, and the first login loads the classes of the
+   * driver and of TLS. That takes seconds on a busy machine. A silent host still fails early, by
+   * the socket's timeouts.
+   */
+  private static final String FIRST_LOGIN_TIMEOUT_SECONDS = "30";
+
   private final Driver driver = new Driver();
   private final Address address;
   private final String application;
@@ -103,6 +110,8 @@ final class ConnectionFactory implements DataSource {
 
   /** The database that this server has joined, or null. Like the set, guarded by this. */
   private @Nullable DatabaseIdentity joined;
+
+  private volatile boolean hasLoggedIn;
 
   ConnectionFactory(String instance, Address address, PrimaryMark mark) {
     this.address = address;
@@ -277,7 +286,8 @@ final class ConnectionFactory implements DataSource {
     properties.setProperty("binaryTransfer", "true");
     properties.setProperty("tcpKeepAlive", "true");
     properties.setProperty("connectTimeout", "3");
-    properties.setProperty("loginTimeout", LOGIN_TIMEOUT_SECONDS);
+    properties.setProperty(
+        "loginTimeout", hasLoggedIn ? LOGIN_TIMEOUT_SECONDS : FIRST_LOGIN_TIMEOUT_SECONDS);
     // Limit the setup statements too. If the host failed during one, the pool's only connecting
     // thread would hang.
     properties.setProperty("socketTimeout", LOGIN_TIMEOUT_SECONDS);
@@ -288,12 +298,15 @@ final class ConnectionFactory implements DataSource {
       // The driver would otherwise avoid a new primary for ten seconds after a failed login.
       properties.setProperty("hostRecheckSeconds", "0");
     }
-    return driver.connect(
-        "jdbc:postgresql://"
-            + hosts.stream().map(Host::inUrl).collect(Collectors.joining(","))
-            + "/"
-            + URLEncoder.encode(address.database(), StandardCharsets.UTF_8),
-        properties);
+    Connection connection =
+        driver.connect(
+            "jdbc:postgresql://"
+                + hosts.stream().map(Host::inUrl).collect(Collectors.joining(","))
+                + "/"
+                + URLEncoder.encode(address.database(), StandardCharsets.UTF_8),
+            properties);
+    hasLoggedIn = true;
+    return connection;
   }
 
   @Override

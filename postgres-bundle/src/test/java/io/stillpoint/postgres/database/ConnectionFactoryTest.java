@@ -8,6 +8,7 @@ import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.FaultProxy;
 import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.postgres.TestTimeouts;
+import io.stillpoint.support.config.SecretReference;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -113,6 +114,39 @@ class ConnectionFactoryTest {
       try (Connection session = open(TestAddresses.of(proxy.port(), database));
           Statement statement = session.createStatement()) {
         assertEquals("0", show(statement, setting), "the login succeeds without the setting");
+      }
+    }
+  }
+
+  /** Two delays stand in for a cold JVM: the login is slow, although no single answer is late. */
+  @Test
+  @Tag("OPS-9")
+  @Tag("slow")
+  void allowsSlowFirstLogin() throws Exception {
+    try (RestartableServer server = RestartableServer.start(TestServer.folder());
+        Connection operator = server.connect("postgres");
+        Statement change = operator.createStatement()) {
+      change.execute("ALTER SYSTEM SET pre_auth_delay = 3");
+      change.execute("ALTER SYSTEM SET post_auth_delay = 3");
+      change.execute("SELECT pg_reload_conf()");
+      Deadline deadline = Deadline.after(TestTimeouts.standard());
+      while (!show(change, "pre_auth_delay").equals("3s") && !deadline.hasPassed()) {
+        Thread.onSpinWait();
+      }
+      // With "prefer", PostgreSQL answers the request for TLS between the delays.
+      Address address =
+          new Address(
+              "localhost",
+              server.port(),
+              "postgres",
+              "postgres",
+              SecretReference.NONE,
+              "stillpoint",
+              "prefer",
+              "");
+      try (Connection session = open(address);
+          Statement statement = session.createStatement()) {
+        assertEquals("3s", show(statement, "post_auth_delay"));
       }
     }
   }
