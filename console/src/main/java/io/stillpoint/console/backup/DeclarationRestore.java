@@ -38,14 +38,22 @@ record DeclarationRestore(
       "Its jar was in the lost database. Run backend:install with your copy. Without one, leave out its instances, whose tables are then restored to another backend.";
 
   /** The plan for one declaration, trigger, role or issuer. */
-  record Step(String subject, Action action, String details, Optional<String> note) {}
+  record Step(String subject, Action action, String details, Optional<String> note) {
+    boolean needsChoice() {
+      return note.equals(Optional.of(NOT_CHOSEN));
+    }
+  }
 
-  /** Returns all steps, and changes nothing. Fails if a choice matches none. */
-  List<Step> steps(Plan plan) {
+  /**
+   * Returns all steps, and changes nothing. Fails if a choice matches none.
+   *
+   * @param added what this command has restored so far
+   */
+  List<Step> steps(Plan plan, List<Declaration> added) {
     List<Step> steps = new ArrayList<>();
     plan.declared().declarations().stream()
         .filter(saved -> !isShipped(saved))
-        .forEach(saved -> steps.add(step(saved)));
+        .forEach(saved -> steps.add(added.contains(saved) ? justAdded(saved) : step(saved)));
     plan.declared()
         .triggers()
         .forEach((id, stored) -> steps.add(step(plan, id, require(triggers).decode(stored))));
@@ -66,6 +74,14 @@ record DeclarationRestore(
         && plugin.origin() == Declaration.Plugin.Origin.SHIPPED;
   }
 
+  private static Step justAdded(Declaration saved) {
+    return new Step(
+        saved.key(),
+        Action.RESTORED,
+        saved.details(),
+        Optional.of("What this server lacked was added."));
+  }
+
   private Step step(Declaration saved) {
     Optional<Declaration> missing = shared().missingPart(saved);
     if (missing.isEmpty()) {
@@ -73,7 +89,7 @@ record DeclarationRestore(
           saved.key(),
           Action.RESTORED,
           saved.details(),
-          Optional.of("This server has it, and keeps its own values."));
+          Optional.of("This server already had it, and keeps its own values."));
     } else if (saved instanceof Declaration.Plugin) {
       return new Step(saved.key(), Action.SKIP, saved.details(), Optional.of(LOST_JAR));
     }

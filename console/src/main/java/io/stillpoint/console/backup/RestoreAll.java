@@ -15,6 +15,7 @@ import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.JobSummary;
+import io.stillpoint.server.config.BackupKeys;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,13 +75,13 @@ final class RestoreAll {
       List<KeyStep> keys,
       List<DeclarationRestore.Step> declarations,
       Optional<String> declarationProblem) {
-    static Report of(Plan plan, DeclarationRestore declarations) {
+    static Report of(Plan plan, DeclarationRestore declarations, List<Declaration> added) {
       return new Report(
           plan.deployment(),
           plan.saved(),
           plan.tables(),
           plan.keys(),
-          declarations.steps(plan),
+          declarations.steps(plan, added),
           plan.declared().problem());
     }
   }
@@ -117,7 +118,7 @@ final class RestoreAll {
     if (!pending.isEmpty()) {
       plan = recovery.plan(request, pending);
     }
-    Report report = Report.of(plan, declarations);
+    Report report = Report.of(plan, declarations, List.of());
     if (plan.tables().isEmpty() && plan.keys().isEmpty() && formatDeclarations(report).isEmpty()) {
       throw CommandException.failed(
           "The backup store holds nothing to restore. Check store= in etc/io.stillpoint.backup.cfg.");
@@ -142,8 +143,8 @@ final class RestoreAll {
     String warnings = String.join("\n", outcome.warnings());
     String result =
         command.output.render(
-            Report.of(recovery.plan(request), declarations),
-            shown -> (format(shown) + "\n\n" + warnings).strip());
+            Report.of(recovery.plan(request), declarations, pending),
+            shown -> paragraphs(format(shown), warnings, formatOmissions(shown)));
     if (!failures.isEmpty()) {
       throw CommandException.failedWithOutput(
           result,
@@ -189,14 +190,37 @@ final class RestoreAll {
   }
 
   private static String format(Report plan) {
-    return Stream.of(
-            formatDeployment(plan),
-            formatTables(plan),
-            formatNotes(plan),
-            formatKeys(plan),
-            formatDeclarations(plan))
-        .filter(part -> !part.isEmpty())
-        .collect(Collectors.joining("\n\n"));
+    return paragraphs(
+        formatDeployment(plan),
+        formatTables(plan),
+        formatNotes(plan),
+        formatKeys(plan),
+        formatDeclarations(plan));
+  }
+
+  /** Comes last, because neither the exit status nor a health check reveals what was left out. */
+  private static String formatOmissions(Report result) {
+    List<DeclarationRestore.Step> skipped =
+        result.declarations().stream().filter(step -> step.action() == Action.SKIP).toList();
+    if (skipped.isEmpty()) {
+      return "";
+    }
+    List<String> subjects = skipped.stream().map(DeclarationRestore.Step::subject).toList();
+    StringJoiner lines = new StringJoiner("\n");
+    lines.add("Not restored: " + String.join(", ", subjects) + ".");
+    if (subjects.contains(Declaration.Settings.keyOf(BackupKeys.PID))) {
+      lines.add(
+          "Any backup schedules in these settings do not run, and health:check does not warn of that.");
+    }
+    if (skipped.stream().anyMatch(DeclarationRestore.Step::needsChoice)) {
+      lines.add(
+          "Unless this is a rehearsal, repeat the command with --declare all or --declare SUBJECT.");
+    }
+    return Formats.printable(lines.toString());
+  }
+
+  private static String paragraphs(String... parts) {
+    return Stream.of(parts).filter(part -> !part.isEmpty()).collect(Collectors.joining("\n\n"));
   }
 
   private static String formatDeployment(Report plan) {

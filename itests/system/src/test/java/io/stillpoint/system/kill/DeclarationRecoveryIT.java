@@ -67,6 +67,8 @@ class DeclarationRecoveryIT {
         "instance:add",
         Stream.concat(Stream.of("extra", "--backend=postgres"), settings).toArray(String[]::new));
     admin.shell("setting:set", "place.Orders=extra");
+    admin.shell(
+        "setting:set", "backup.schedule.nightly.every=1d", "backup.schedule.nightly.keep=14");
     client.createTable(
         table ->
             table
@@ -124,8 +126,14 @@ class DeclarationRecoveryIT {
     String plan = admin.shell("backup:restore", "--all", "--declare=all", lostKey());
     assertTrue(plan.lines().anyMatch(row -> row.matches(".* Orders +restore .* extra\\b.*")), plan);
 
-    admin.shell("backup:restore", "--all", "--yes", "--declare=all", lostKey());
-    admin.shell("backup:restore", "--all", "--yes", "--declare=all", lostKey());
+    String first = admin.shell("backup:restore", "--all", "--yes", "--declare=all", lostKey());
+    String second = admin.shell("backup:restore", "--all", "--yes", "--declare=all", lostKey());
+
+    assertTrue(
+        first.contains("settings/stillpoint: restored. What this server lacked was added."), first);
+    assertFalse(first.contains("Not restored"), first);
+    assertTrue(
+        second.contains("settings/stillpoint: restored. This server already had it"), second);
 
     assertTrue(admin.shell("table:list").contains("extra"));
     assertTrue(admin.shell("setting:list").contains("place.Orders"));
@@ -144,10 +152,18 @@ class DeclarationRecoveryIT {
     String result = admin.shell("backup:restore", "--all", "--yes", lostKey());
 
     assertTrue(result.contains("instance/extra: skip. It needs --declare."), result);
+    String ending = result.substring(result.lastIndexOf("\n\n")).strip();
+    assertTrue(ending.startsWith("Not restored"), result);
+    assertTrue(ending.contains("settings/stillpoint"), result);
+    assertTrue(ending.contains("backup schedules in these settings do not run"), result);
     assertTrue(admin.shell("table:list").contains("Orders"));
     assertEquals(lostRole, admin.shell("role:show", "shop"), "a role needs no choice");
     assertEquals("[]", admin.shell("issuer:list", "--json").strip());
     assertFalse(admin.shell("instance:list").contains("extra"));
     assertEquals(0, AdminClient.parse(admin.shell("trigger:list", "--json")).size());
+
+    admin.shell(
+        "backup:restore", "--all", "--yes", "--declare=settings/io.stillpoint.backup", lostKey());
+    assertTrue(admin.shell("setting:list").contains("schedule.nightly.every"));
   }
 }

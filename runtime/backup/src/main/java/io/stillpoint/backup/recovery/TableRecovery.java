@@ -216,7 +216,8 @@ final class TableRecovery {
           "Its database was rolled back. For its other histories, see archive:list and --use.");
     } else if (selector.predatesRollback(source)) {
       caveats.add(
-          "Its database was rolled back or lost later, so this data may have writes that the table no longer had.");
+          "Its database was rolled back or lost after this data was saved. That matters only if the"
+              + " database went back to a time before the data's: the undone writes then return.");
     }
     if (ChangeLogSettings.of(definition).hasRecovery() && !selector.hasArchive(source)) {
       caveats.add("The store has no usable archive of it, so later writes are missing.");
