@@ -89,7 +89,9 @@ class RecoverCommandTest {
     find(Area.BACKUP_STORE, "backups", Remedy.Kind.ROUTINE);
     find(Area.INSTANCES, "instance/main", Remedy.Kind.ROUTINE);
     String command = firstPrintedCommand();
-    shell.assertPrints(command, "Applied (fix): Fixes it.\n\nNothing needs recovery.");
+    shell.assertPrints(
+        command,
+        "Applied (fix): Fixes it.\n\nFor up to a minute, health:check may still ask you to run recover.\n\nNothing needs recovery.");
     shell.run(command);
     assertEquals(List.of("instance/main", "backups"), applied);
   }

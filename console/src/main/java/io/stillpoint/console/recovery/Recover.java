@@ -165,7 +165,15 @@ public final class Recover extends ShellCommand {
     for (Applied each : outcome.applied()) {
       paragraphs.add(
           "%s: %s\n  Applied (%s): %s"
-              .formatted(each.subject(), each.problem(), each.remedy(), each.effect()));
+              .formatted(
+                  each.subject(),
+                  each.problem().replace("\n", "\n  "),
+                  each.remedy(),
+                  each.effect()));
+    }
+    if (!outcome.applied().isEmpty() && outcome.remaining().leavesNothing()) {
+      // Other servers and background tasks report their health only at intervals.
+      paragraphs.add("For up to a minute, health:check may still ask you to run recover.");
     }
     return Formats.printable(paragraphs.add(outcome.remaining().format()).toString());
   }

@@ -62,12 +62,26 @@ class RollbackGuideIT {
       orders.put(key("lost"));
       admin.shell("setting:set", "group.late=Late*");
       admin.shell("backup:create", "Orders");
+      TestTable late = TestTable.withHashKey(client, "Late");
+      late.put(key("archived"));
+      client.updateContinuousBackups(
+          update ->
+              update
+                  .tableName("Late")
+                  .pointInTimeRecoverySpecification(
+                      recovery -> recovery.pointInTimeRecoveryEnabled(true)));
+      Waits.until(
+          "the store has the table and its archive",
+          () ->
+              admin.shell("backup:restore", "--all").contains("Late: It has not been lost")
+                  && admin.shell("archive:list").matches("(?s).*Late +\\d{4}-.*"));
 
       TimelineIT.Backend.POSTGRES.copy(backup, database);
       awaitRollbackWarning(a);
       awaitRollbackWarning(b);
       String plan = admin.shell("recover");
       assertTrue(plan.contains("instance/pg: "), plan);
+      assertTrue(plan.contains("backup:restore TABLE TABLE --time latest"), plan);
       String outcome =
           admin.shell("recover", "--confirm", plan.substring(plan.lastIndexOf(' ') + 1));
 
@@ -75,6 +89,8 @@ class RollbackGuideIT {
       awaitHealthy(admin);
       awaitHealthy(new AdminClient(b));
       assertEquals(List.of(key("kept")), orders.scan());
+      admin.shell("backup:restore", "Late", "Late", "--time", "latest");
+      assertEquals(List.of(key("archived")), late.scan());
       assertTrue(admin.shell("setting:list").contains("Late*"));
       admin.shell("setting:unset", "group.early");
       admin.shell("backup:create", "Orders");

@@ -32,6 +32,13 @@ public final class StoreFindings implements FindingSource {
       "The backup store has seen a history that the home instance has lost in a rollback.";
   private static final String RETENTION =
       " The other history's backups and archives stay restorable, and expire as usual from now on.";
+  private static final String LOST_TABLES =
+      """
+
+      Only the other history has these tables: %s. Unless a table has a finding of its own, restore it afterward:
+        backup:restore TABLE TABLE --time latest   (if archive:list shows it)
+        backup:restore BACKUP TABLE                (if backup:list shows it)
+      Then set its point-in-time recovery, TTL, stream, tags and deletion protection again.""";
 
   private final FeatureHost host;
   private final BackupStores stores;
@@ -121,7 +128,7 @@ public final class StoreFindings implements FindingSource {
   }
 
   private String describeLosses(List<SavedState> states) {
-    return describeLostTables(states) + describeLostKeys(states) + describeIgnoredRecord(states);
+    return describeLostKeys(states) + describeIgnoredRecord(states) + describeLostTables(states);
   }
 
   private String describeIgnoredRecord(List<SavedState> states) {
@@ -163,10 +170,7 @@ public final class StoreFindings implements FindingSource {
             .distinct()
             .sorted()
             .toList();
-    return missing.isEmpty()
-        ? ""
-        : " Only the other history has these tables: %s. Each is lost unless it has a finding of its own, a backup or an archive."
-            .formatted(String.join(", ", missing));
+    return missing.isEmpty() ? "" : LOST_TABLES.formatted(String.join(", ", missing));
   }
 
   private void release(BackupStore store, List<String> forks) {
