@@ -14,6 +14,9 @@ class PytestExampleIT {
   private static final Path EXAMPLE =
       Path.of(System.getProperty("stillpoint.root"), "examples/pytest");
 
+  /** Requests to the server must bypass a proxy, and no request may reach Amazon. */
+  private static final String DEAD_PROXY = "http://127.0.0.1:1";
+
   @Test
   void passesWithBoto3(@TempDir Path environment) throws Exception {
     run(
@@ -23,9 +26,18 @@ class PytestExampleIT {
         environment.toString());
     run(environment + "/bin/pip", "install", "--no-compile", "-r", "requirements.txt");
 
-    String output = run(environment + "/bin/pytest", "-p", "no:cacheprovider");
+    String output =
+        run(
+            "env",
+            "no_proxy=",
+            "http_proxy=" + DEAD_PROXY,
+            "https_proxy=" + DEAD_PROXY,
+            environment + "/bin/pytest",
+            "-p",
+            "no:cacheprovider");
 
     assertTrue(output.contains("3 passed"), output);
+    assertTrue(output.contains("#sign-in="), output);
   }
 
   private static String run(String... command) throws Exception {
