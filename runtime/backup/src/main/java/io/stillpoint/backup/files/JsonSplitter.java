@@ -20,6 +20,9 @@ final class JsonSplitter {
   private long line = 1;
   private long tokenLine = 1;
 
+  /** Where the current line begins in the buffer; negative if it began in an earlier one. */
+  private long lineStart;
+
   // The place within the value that is being read.
   private int depth;
   private boolean quoted;
@@ -37,7 +40,9 @@ final class JsonSplitter {
   /** Skips white space, and returns the next byte or {@link #END}. */
   int peek() throws IOException {
     while (fill() && isSpace(buffer[position])) {
-      line += buffer[position++] == '\n' ? 1 : 0;
+      if (buffer[position++] == '\n') {
+        startLine();
+      }
     }
     tokenLine = line;
     return fill() ? Byte.toUnsignedInt(buffer[position]) : END;
@@ -78,6 +83,12 @@ final class JsonSplitter {
             "the item is not closed, or longer than " + ItemParser.MAX_LINE_BYTES + " bytes");
       }
     }
+    if (value.length() == 0 && complete) {
+      throw new IllegalArgumentException(
+          "expected a value at column "
+              + (position - lineStart + 1)
+              + "; check for an extra comma");
+    }
     if (value.length() == 0 || (delimited && !complete)) {
       throw new IllegalArgumentException("not a valid JSON object");
     }
@@ -98,7 +109,7 @@ final class JsonSplitter {
           case '"' -> quoted = true;
           case '{', '[' -> depth++;
           case '}', ']' -> depth--;
-          case '\n' -> line++;
+          case '\n' -> startLine();
           default -> {}
         }
       }
@@ -116,12 +127,18 @@ final class JsonSplitter {
     return position < limit;
   }
 
+  private void startLine() {
+    line++;
+    lineStart = position;
+  }
+
   private static boolean isSpace(byte next) {
     return next == ' ' || next == '\n' || next == '\r' || next == '\t';
   }
 
   private boolean fill() throws IOException {
     while (position == limit) {
+      lineStart -= limit;
       position = 0;
       limit = in.read(buffer);
     }

@@ -89,6 +89,15 @@ record Seed(List<SeedTable> tables, List<String> notes) {
         return byId.get(0).name();
       }
     }
+    String given = items.names().get(0);
+    for (String table : tables.keySet()) {
+      if (table.equalsIgnoreCase(given)) {
+        throw refusal(
+            "%s: the seed defines no table '%s'. Names are case-sensitive: rename '%s' to '%s'."
+                .formatted(items.origin(), given, given, table),
+            notes);
+      }
+    }
     throw refusal(
         "%s: the seed defines no table '%s' for these items. Add its definition%s."
             .formatted(

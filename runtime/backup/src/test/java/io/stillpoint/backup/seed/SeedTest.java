@@ -324,6 +324,9 @@ class SeedTest {
           a.json      | {'Orders':[PUT,~PUT                    | line 2: the file is truncated
           a.json      | {'Description':~hush}               | line 2: not valid JSON at column
           a.json      | [{'id':'hush'}]                     | a.json: the seed defines no table 'a'
+          orders.json | [{'id':'hush'}]                     | Names are case-sensitive: rename 'orders' to 'Orders'.
+          Orders.json | [{'id':'a'},~{'id':'hush'},]        | line 2: expected a value at column 15; check for an extra comma
+          Orders.json | [{'id':'a'},{~'id':'hush'},]        | line 2: expected a value at column 14
           Orders.json | [{'id':'a'},{~'id':hush}]           | invalid JSON or a repeated name on line 2
           Orders.json | [{'id':'a'},~{'id':'hushé'}]        | line 2: the text is neither UTF-8 nor UTF-16
           Orders.json | {'id':{'S':'a','v':{'S':'hush'}}}   | Attribute 'id': A value has a member that is not a type
@@ -338,6 +341,13 @@ class SeedTest {
     write(name, text.replace("PUT", PUT).replace('~', '\n'), "ISO-8859-1");
     assertRefused(name);
     assertFalse(assertRefused(message).contains("hush"));
+  }
+
+  @Test
+  void saysThatItemsCannotBeYaml() throws IOException {
+    writeTemplate("");
+    write("Orders.yaml", "- id: a");
+    assertNoted("items are read only from .json, .jsonl, .csv and .ion files");
   }
 
   @ParameterizedTest

@@ -76,7 +76,9 @@ public record DefinitionReader(Parameters parameters, Consumer<String> notes) {
           document
               .place()
               .skipped(
-                  "the document", "it has neither a template's Resources nor a table's KeySchema"));
+                  "the document",
+                  "it has neither a template's Resources nor a table's KeySchema, and"
+                      + " items are read only from .json, .jsonl, .csv and .ion files"));
       return List.of();
     }
     return tables.stream().map(table -> new TableProperties(notes).read(id, table)).toList();
