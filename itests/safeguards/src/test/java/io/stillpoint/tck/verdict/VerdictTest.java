@@ -79,6 +79,17 @@ class VerdictTest {
   }
 
   @Test
+  void failsIfSelectionRunsNoTest() throws IOException {
+    NestedRun run =
+        NestedRun.of(Plain.class, "Durability", Map.of("stillpoint.tck.sample", "true"), folder);
+    assertEquals(1, run.junit().getTotalFailureCount());
+    String message = run.junit().getFailures().get(0).getException().getMessage();
+    assertTrue(message.contains("run without stillpoint.tck.sample"), message);
+    assertTrue(run.lastLine().startsWith("No test ran."), run.report());
+    assertFalse(run.report().contains(BUSY), run.report());
+  }
+
+  @Test
   void provesRaceThatDidItsWork() throws IOException {
     NestedRun run = NestedRun.of(Slowed.class, "deliversQueueEntryAsDeclared", Map.of(), folder);
 

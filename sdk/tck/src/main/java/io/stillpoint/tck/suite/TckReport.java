@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What a run of the TCK proved about a backend, and what it could not observe. Thread-safe. */
 final class TckReport {
@@ -33,6 +35,8 @@ final class TckReport {
 
   private final List<String> caveats = new ArrayList<>();
 
+  private boolean anyTestRan;
+
   TckReport(String backend) {
     this.backend = backend;
   }
@@ -48,6 +52,14 @@ final class TckReport {
   /** Records a sentence about something that weakens all contracts. */
   synchronized void addCaveat(String sentence) {
     caveats.add(sentence);
+  }
+
+  synchronized void recordTestStart() {
+    anyTestRan = true;
+  }
+
+  synchronized boolean anyTestRan() {
+    return anyTestRan;
   }
 
   synchronized boolean hasFailures() {
@@ -84,7 +96,7 @@ final class TckReport {
     caveats.forEach(text::add);
     if (Contracts.isBusy()) {
       text.add("Prompt answers were allowed ten times as long as the contract says.");
-      text.add("The longest tests got one second. For a verdict, run without stillpoint.tck.busy.");
+      text.add("The longest tests got one second. For a verdict, run without " + shortcuts() + ".");
     } else if (!inconclusive.isEmpty()) {
       text.add("For a verdict, use an idle machine or raise stillpoint.tck.workSeconds.");
     }
@@ -98,8 +110,16 @@ final class TckReport {
     return text.add(verdict(failed, inconclusive) + omissions + sample).toString();
   }
 
-  private static String verdict(Set<String> failed, Set<String> inconclusive) {
-    StringJoiner verdict = new StringJoiner(" ").setEmptyValue("No test failed.");
+  /** Names the properties that shortened this run. */
+  private static String shortcuts() {
+    return Stream.of("stillpoint.tck.sample", "stillpoint.tck.busy")
+        .filter(Boolean::getBoolean)
+        .collect(Collectors.joining(" and "));
+  }
+
+  private String verdict(Set<String> failed, Set<String> inconclusive) {
+    StringJoiner verdict =
+        new StringJoiner(" ").setEmptyValue(anyTestRan ? "No test failed." : "No test ran.");
     if (!failed.isEmpty()) {
       verdict.add("FAILED: " + failed + ".");
     }

@@ -45,8 +45,7 @@ final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback 
     if (test.getRequiredTestMethod().isAnnotationPresent(ParameterizedTest.class)) {
       name += test.getDisplayName();
     }
-    String only = test.getConfigurationParameter("stillpoint.tck.only").orElse("");
-    if (!Pattern.compile(only).matcher(name).find()) {
+    if (!Pattern.compile(selection(test)).matcher(name).find()) {
       return omit(test, "tests that stillpoint.tck.only excludes");
     }
     if (run.report().hasFailures()
@@ -62,7 +61,12 @@ final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback 
         && isSlowTestOfGenericStore(test, run.features())) {
       return omit(test, "most tests of the generic store, which a busy run omits");
     }
+    run.report().recordTestStart();
     return ConditionEvaluationResult.enabled("applies");
+  }
+
+  private static String selection(ExtensionContext test) {
+    return test.getConfigurationParameter("stillpoint.tck.only").orElse("");
   }
 
   /** Each such test creates the store's tables, and the store's logic is the same everywhere. */
@@ -198,6 +202,15 @@ final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback 
       if (Files.isDirectory(target)) {
         String name = "tck-" + tests.getRequiredTestClass().getSimpleName() + ".txt";
         Files.writeString(target.resolve(name), run.report().toString());
+      }
+      if (!selection(tests).isEmpty() && !run.report().anyTestRan()) {
+        throw new AssertionError(
+            "stillpoint.tck.only=%s ran no test. Name a contract that applies to the backend%s."
+                .formatted(
+                    selection(tests),
+                    Contracts.isSample()
+                        ? ", or run without stillpoint.tck.sample, which omits the long tests"
+                        : ""));
       }
     }
   }

@@ -41,6 +41,7 @@ class BackendTckTest {
   @Test
   void namesContractsThatProvedNothingInLastLine() {
     TckReport report = new TckReport("Shelf");
+    report.recordTestStart();
     report.add(TckReport.Section.PROVED, "ReadContract", "one test");
     report.add(TckReport.Section.NOT_OBSERVED, "ReadContract", "another test");
     report.add(TckReport.Section.NOT_OBSERVED, "CrashContract", "needs Linux");
