@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.ProgressBar;
 import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.admin.SwapPhase;
@@ -97,6 +98,27 @@ class SwapCommandsTest {
     shell.assertPrints("swap:status Music --wait", "12 ms 42");
     shell.assertPrints("swap:status Music --wait --json", "\"state\":\"CUT_OVER\",\"phase\":\"\"");
     shell.assertUsageError("swap:status --wait");
+  }
+
+  @Test
+  void showsWhatWasCopiedWhenVerificationBegins() {
+    SwapSummary verifying = swap(State.MOVING, SwapPhase.VERIFYING, Progress.NONE);
+    @SuppressWarnings("unchecked")
+    TestShell.Answer await =
+        arguments ->
+            ((Predicate<SwapSummary>) arguments[2]).test(verifying)
+                ? swap(State.CUT_OVER, null, Progress.NONE)
+                : verifying;
+    List<String> shown = new ArrayList<>();
+    ProgressBar.setDisplay((percent, text) -> shown.add(text));
+    try {
+      shell(Map.of("await", await)).run("swap:status Music --wait");
+    } finally {
+      ProgressBar.clearDisplay();
+    }
+    assertEquals(
+        List.of("Music moving to pg, verifying. Copied 1,000 items (87.9 KiB) + 7 changes."),
+        shown);
   }
 
   @Test

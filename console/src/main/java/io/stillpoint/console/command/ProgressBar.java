@@ -63,14 +63,22 @@ public final class ProgressBar {
    * @return false if the shell has closed
    */
   public static boolean show(String activity, Progress progress, Unit unit, String note) {
+    return display(percent(progress), activity + ": " + describe(progress, unit) + ". " + note);
+  }
+
+  /** Shows an activity that has no counts yet. Returns false if the shell has closed. */
+  public static boolean show(String activity, String note) {
+    return display(OptionalInt.empty(), activity + ". " + note);
+  }
+
+  private static boolean display(OptionalInt percent, String text) {
     Display display = DISPLAY.get();
     if (display == null) {
       // The web console runs commands without a session.
       return true;
     }
     try {
-      display.show(
-          percent(progress), (activity + ": " + describe(progress, unit) + ". " + note).strip());
+      display.show(percent, text.strip());
       return true;
     } catch (IOException e) {
       return false;

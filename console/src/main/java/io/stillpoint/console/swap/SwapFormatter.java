@@ -81,11 +81,11 @@ final class SwapFormatter {
             + " "
             + state(swap)
             + swap.phase().map(phase -> ", " + Formats.words(phase.name())).orElse("");
-    return ProgressBar.show(
-        activity,
-        swap.progress(),
-        unit(swap),
-        ProgressBar.sizeNote(swap.bytes()) + swap.problem().orElse(""));
+    String copied = copied(swap);
+    String note = (copied.isEmpty() ? "" : "Copied " + copied + ". ") + swap.problem().orElse("");
+    return swap.progress().done() == 0
+        ? ProgressBar.show(activity, note)
+        : ProgressBar.show(activity, swap.progress(), unit(swap), note);
   }
 
   private static Unit unit(SwapSummary swap) {
