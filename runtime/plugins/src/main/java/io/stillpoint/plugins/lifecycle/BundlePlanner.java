@@ -141,7 +141,7 @@ final class BundlePlanner {
               .formatted(jar.title(), jar.schema(), old.schema()));
     } else if (jar.schema() > old.schema() && !consent.schemaUpgrade()) {
       throw new RejectedJarException(
-          "%s raises the schema version from %d to %d, which cannot be rolled back. Back up its databases, and run backend:update with --upgrade-schema."
+          "%s raises the schema version from %d to %d, which cannot be rolled back. Back up its databases, and run backend:update with --upgrade-schema. First stop any other servers, unless the backend can be upgraded while they run (see docs/operating/upgrading.md)."
               .formatted(jar.title(), old.schema(), jar.schema()));
     }
   }
