@@ -90,6 +90,8 @@ class SnapshotFaultsTest extends TableFixture {
             BsonDocument.parse("{v: {$exists: true}}"), BsonDocument.parse("{$set: {v: 1}}"));
     commit(storage, insert("b"));
     assertContains("is damaged", assertEndsWith(InternalException.class, snapshot().items()));
+    assertContains(
+        "is damaged", assertThrows(InternalException.class, () -> read("a")).getMessage());
   }
 
   @Test

@@ -42,6 +42,10 @@ public final class EntryDocuments {
   static final String VERSION = "w";
 
   private static final String VALUE = "v";
+
+  /** The only field of the document that a reply has in place of a large value. Never stored. */
+  private static final String OMITTED = "omittedBytes";
+
   private static final HexFormat HEX = HexFormat.of();
   private static final int SPACE_DIGITS = 8;
 
@@ -133,13 +137,20 @@ public final class EntryDocuments {
   public static BsonDocument omittingValuesOver(int maxBytes) {
     BsonDocument length = document("$binarySize", "$" + VALUE);
     BsonDocument isLarge = document("$gt", List.of(length, maxBytes));
+    BsonDocument limited =
+        document("$cond", List.of(isLarge, document(OMITTED, length), "$" + VALUE));
+    // Measuring a damaged value would fail the query, and so the reads of intact entries too.
+    BsonDocument isBinary = document("$eq", List.of(document("$type", "$" + VALUE), "binData"));
     return document(VERSION, 1, ShardKey.FIELD, 1, "revision", 1)
-        .append(VALUE, document("$cond", List.of(isLarge, length, "$" + VALUE)));
+        .append(VALUE, document("$cond", List.of(isBinary, limited, "$" + VALUE)));
   }
 
   /** Returns the length of a value that {@link #omittingValuesOver} has omitted, or else 0. */
   public static int omittedBytes(BsonDocument stored) {
-    return stored.get(VALUE) instanceof BsonInt32 length ? length.getValue() : 0;
+    return stored.get(VALUE) instanceof BsonDocument marker
+            && marker.get(OMITTED) instanceof BsonInt32 length
+        ? length.getValue()
+        : 0;
   }
 
   /** Returns the size of an entry's key and value, as the SPI's limits count it. */
