@@ -95,38 +95,28 @@ class LatestDataTest extends DeploymentsFixture {
 
   @Test
   @Tag("DDB-6")
-  void refusesTimesBeforeCorrectionOfClockThatHasDrifted() {
+  void restoresTimeBeforeBriefErrorsOfClock() {
     BackupServer server = start("server");
     server.createTable("Music", 2, 1);
     enableRecovery(server, "Music");
-    archive(server, "Music");
-    Duration drift = Duration.ofMinutes(1);
-    for (int seconds = 4; seconds <= drift.toSeconds(); seconds += 4) {
+    Instant before = archive(server, "Music");
+    put(server, 2, 5);
+    // A minute passes, in steps that are too short to be leaps.
+    Duration passed = Duration.ofMinutes(1);
+    for (int seconds = 4; seconds <= passed.toSeconds(); seconds += 4) {
       server.engine.clock.setWallClockError(Duration.ofSeconds(seconds));
       runArchiver(server);
     }
-    put(server, 2, 5);
-    Instant afterWrites = server.service.now().minus(drift);
-    // An outage, which is too long to be mistaken for the start of the error.
-    server.engine.clock.setWallClockError(drift.plus(HOUR));
-    runArchiver(server);
-    server.engine.clock.setWallClockError(HOUR);
-    runArchiver(server);
+    Duration slow = passed.minusSeconds(30);
+    Duration aheadAfterOutage = HOUR.plusMinutes(1);
+    for (Duration error : List.of(slow, passed, aheadAfterOutage, HOUR)) {
+      server.engine.clock.setWallClockError(error);
+      runArchiver(server);
+    }
 
-    assertContains(
-        "A clock was wrong",
-        assertThrows(
-                AdminException.class,
-                () ->
-                    server.recovery.restoreToTime(ACCOUNT, "Music", afterWrites, null, "Gap", null))
-            .getMessage());
-    assertLatest(5, server);
-    String archive = server.recovery.archives().get(0).id();
     server.expect(
-        server.recovery.restoreToTime(
-            ACCOUNT, "Music", afterWrites.plus(drift).plusSeconds(1), archive, "Then", null),
-        "COMPLETED");
-    assertItems(5, server, "Then");
+        server.recovery.restoreToTime(ACCOUNT, "Music", before, null, "Then", null), "COMPLETED");
+    assertItems(2, server, "Then");
   }
 
   @Test

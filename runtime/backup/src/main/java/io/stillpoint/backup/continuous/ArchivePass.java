@@ -164,7 +164,6 @@ final class ArchivePass {
         .clockFaults()
         .since(oldest.ready())
         .afterPass(
-            Instant.ofEpochMilli(oldest.started()),
             new ClockFaults.Period(archive.latest(), toMillis(latest)),
             logs.sequencer().clock().instant());
   }

@@ -417,6 +417,7 @@ final class Archiver implements TablePoller.Task {
       return INTERVAL;
     }
     continued = new Continuation(next.archive(), seen.copy());
+    logNewClockFault(state.archive(), next.archive());
     progress.recordPass(seen.copy(), state, next, pass.copiedItems());
     next.archive().publish(store);
     published = next.archive();
@@ -430,6 +431,21 @@ final class Archiver implements TablePoller.Task {
       complete = new Complete(next.archive(), seen.copy());
     }
     return state.archive().newest().isCopying() ? baseCopyRate.delay() : INTERVAL;
+  }
+
+  /** Only the operator can know whether the clock had drifted before the fault's recorded start. */
+  private void logNewClockFault(Archive before, Archive after) {
+    Instant now = context.clock().instant();
+    Optional<ClockFaults.Period> fault = after.clockFaults().at(now);
+    if (fault.isPresent() && before.clockFaults().at(now).isEmpty()) {
+      LOG.warn(
+          "The archive of table '{}' is {} s ahead of this server's clock, so a clock is or was"
+              + " wrong. Restores to times from {} until the two agree are refused. If a clock had"
+              + " drifted ahead before that, add its error to an earlier restore time.",
+          table.name(),
+          Duration.between(now, after.latest()).toSeconds(),
+          fault.get().from());
+    }
   }
 
   private boolean commit(ArchiveCheckpoint checkpoint, long nextChunk, ArchiverState state) {

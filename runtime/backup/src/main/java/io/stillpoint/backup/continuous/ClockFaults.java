@@ -13,16 +13,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The periods in which a table's log was far ahead of the true time. Their writes carry later
  * times, so a restore to a time within one would miss them.
  *
- * <p>A fault shows only when the clock is corrected. If the clock had jumped, the fault began when
- * the log's time leapt forward, which at that moment looked like an outage. Therefore leaps are
- * remembered too. Without a fitting leap the clock may have drifted, so the fault reaches back to
- * the previous fault, or to the start of the archive.
+ * <p>A fault shows only when the clock is corrected. It began when the log's time leapt forward,
+ * which at that moment looked like an outage. Therefore leaps are remembered too.
  *
  * @param faults disjoint, oldest first
  * @param leaps oldest first; each is longer than all that follow
@@ -35,9 +32,6 @@ record ClockFaults(List<Period> faults, List<Period> leaps) {
 
   /** How much shorter than a clock's error its leap may appear. */
   private static final Duration LEAP_SLACK = Duration.ofSeconds(1);
-
-  /** A smaller lead may have only just grown beyond the tolerance. */
-  private static final Duration OLD_DRIFT = TOLERANCE.multipliedBy(2);
 
   private static final FieldType<List<Period>> PERIODS = listOf(objectOf(Period.LAYOUT));
 
@@ -83,14 +77,13 @@ record ClockFaults(List<Period> faults, List<Period> leaps) {
   /**
    * Accounts for a pass of the archiver.
    *
-   * @param start when the oldest cycle of the archive began
    * @param archived the log times that the pass has covered
    * @param now the archiver's clock after the pass
    */
-  ClockFaults afterPass(Instant start, Period archived, Instant now) {
+  ClockFaults afterPass(Period archived, Instant now) {
     ClockFaults next = archived.lasts(TOLERANCE) ? withLeap(archived) : this;
     Period lead = new Period(now.truncatedTo(ChronoUnit.MILLIS), archived.to());
-    return lead.lasts(TOLERANCE) ? next.withFault(start, lead) : next;
+    return lead.lasts(TOLERANCE) ? next.withFault(lead) : next;
   }
 
   private ClockFaults withLeap(Period leap) {
@@ -100,28 +93,15 @@ record ClockFaults(List<Period> faults, List<Period> leaps) {
     return new ClockFaults(faults, List.copyOf(kept));
   }
 
-  /** Returns whether a leap is the jump of a clock, perhaps during a restart, that left a lead. */
-  private static boolean explains(Period leap, Period lead) {
-    return leap.lasts(lead.length().minus(LEAP_SLACK))
-        && !leap.lasts(lead.length().multipliedBy(2).plus(TOLERANCE));
-  }
-
-  /**
-   * Returns the last time at which the clock that has caused a lead is taken to have been right.
-   */
-  private Instant lastRightTime(Instant start, Period lead) {
-    Stream<Instant> jumps = leaps.stream().filter(leap -> explains(leap, lead)).map(Period::from);
-    Instant since =
-        jumps.max(Instant::compareTo).orElse(lead.lasts(OLD_DRIFT) ? start : lead.from());
-    return faults.stream()
-        .map(Period::to)
-        .filter(since::isBefore)
-        .max(Instant::compareTo)
-        .orElse(since);
-  }
-
-  private ClockFaults withFault(Instant start, Period lead) {
-    Instant from = Collections.min(List.of(lastRightTime(start, lead), lead.from()));
+  /** Adds a fault that began with the last leap that is long enough to explain the log's lead. */
+  private ClockFaults withFault(Period lead) {
+    Instant from =
+        leaps.stream()
+            .filter(leap -> leap.lasts(lead.length().minus(LEAP_SLACK)))
+            .map(Period::from)
+            .max(Instant::compareTo)
+            .filter(start -> start.isBefore(lead.from()))
+            .orElse(lead.from());
     List<Period> kept = new ArrayList<>(faults);
     while (!kept.isEmpty() && !kept.get(kept.size() - 1).to().isBefore(from)) {
       from = Collections.min(List.of(from, kept.remove(kept.size() - 1).from()));
