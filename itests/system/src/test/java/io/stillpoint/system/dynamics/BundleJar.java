@@ -97,7 +97,8 @@ public final class BundleJar {
    * Writes a new version of a shipped backend.
    *
    * @param backend {@code postgres} or {@code sqlite}
-   * @param schemaIncrease is added to the schema in the manifest; the database is not migrated
+   * @param schemaIncrease is added to the schema in the manifest; the database is not migrated, so
+   *     other servers may keep running
    * @param defect a constant of {@link DefectiveComponent}, or empty
    */
   public static Path shipped(
@@ -108,7 +109,8 @@ public final class BundleJar {
           Pattern.compile("(?<=schema=)\\d+")
               .matcher(from.getManifest().getMainAttributes().getValue("Provide-Capability"))
               .replaceFirst(
-                  schema -> String.valueOf(Integer.parseInt(schema.group()) + schemaIncrease));
+                  schema -> String.valueOf(Integer.parseInt(schema.group()) + schemaIncrease))
+              .replace(";upgrade=offline", "");
       return defective(
           backend,
           to,

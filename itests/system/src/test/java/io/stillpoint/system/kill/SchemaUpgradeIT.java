@@ -101,6 +101,44 @@ class SchemaUpgradeIT {
 
   @Test
   @Tag("slow")
+  void updateIsRejectedUntilTheOtherServersHaveStopped() throws Exception {
+    old.command("setting:set rollout.startMillis=20000");
+    ServerProcess peer = servers.start(folder.resolve("peer"), home);
+    String update = "backend:update --upgrade-schema " + raised.postgresJar();
+    assertContains(old.shell(update), "Stop the other servers");
+    assertContains(old.shell(update + " --local"), "Stop the other servers");
+    assertFalse(isUpgraded(home));
+
+    peer.stop();
+    // The load keeps sessions of the old version open until the update.
+    try (AppendingLoad load = new AppendingLoad(old, TABLE)) {
+      load.awaitService();
+      old.command(update);
+      load.awaitService();
+    }
+    assertTrue(isUpgraded(home));
+  }
+
+  @Test
+  @Tag("slow")
+  void repeatedUpdateCompletesAnUpgradeThatALeftoverSessionHasHalted() throws Exception {
+    String update = "backend:update --upgrade-schema " + raised.postgresJar();
+    try (Connection leftover = TestServer.connect(nameOf(home));
+        Statement statement = leftover.createStatement()) {
+      statement.execute("SELECT pg_advisory_lock_shared(x'53745055'::int, hashtext('stillpoint'))");
+      assertContains(old.shell(update), "older servers still use");
+    }
+    assertRefuses(old, home);
+    confirm(old, home);
+    old.awaitOutput("job:list", "run the same update there again");
+
+    old.command(update);
+    assertFalse(old.shell("health:check").contains("halted"));
+    assertServes(old);
+  }
+
+  @Test
+  @Tag("slow")
   void pinDoesNotConfirm() throws Exception {
     old.stop();
     old.startUntil(CONFIRM, "--pin=" + raised.postgresJar());

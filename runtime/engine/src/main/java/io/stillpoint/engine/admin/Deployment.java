@@ -1,5 +1,6 @@
 package io.stillpoint.engine.admin;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -34,6 +35,9 @@ public interface Deployment {
 
   /** Returns the digests of the jars that a server may still have to run. Does not block. */
   Set<String> neededJars();
+
+  /** Returns the IDs of the other live servers that serve an instance or are connecting to it. */
+  List<String> otherServersUsing(String instance);
 
   /** Lets this server apply the declarations now, and waits some seconds for that. Never fails. */
   void catchUp();

@@ -19,6 +19,7 @@ import io.stillpoint.engine.deployment.signed.Revision;
 import io.stillpoint.engine.deployment.signed.Rollout;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
@@ -74,6 +75,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
 
   private final BackendDirectory backends;
   private final Metadata metadata;
+  private final ServerRegistry servers;
   private final DeploymentStore store;
   private final OutsideEvidence evidence;
   private final JarRepository jars;
@@ -116,6 +118,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
       @Reference JobMonitor monitor) {
     this.backends = backends;
     this.metadata = metadata;
+    this.servers = servers;
     this.store = store;
     this.evidence = evidence;
     this.jars = jars;
@@ -276,6 +279,16 @@ public final class DeploymentService implements Deployment, HealthCheck {
   @Override
   public Set<String> neededJars() {
     return Set.copyOf(JarRepository.digests(store.known().content().needed()));
+  }
+
+  @Override
+  public List<String> otherServersUsing(String instance) {
+    List<ServerRegistry.Report> others =
+        AdminErrors.translate("server:list", () -> servers.running(TableData.defaultDeadline()));
+    return others.stream()
+        .filter(server -> server.reach(instance) != ServerRegistry.Reach.NONE)
+        .map(ServerRegistry.Report::id)
+        .toList();
   }
 
   @Override

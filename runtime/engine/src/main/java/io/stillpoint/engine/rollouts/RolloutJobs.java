@@ -115,7 +115,7 @@ record RolloutJobs(
   static String describeHalt(Rollout rollout) {
     String remedy =
         rollout.terms().schemaUpgrade()
-            ? "It may have raised the schema, so it is not rolled back. Run backend:update --upgrade-schema with a corrected jar. On a server that cannot reach the metadata store, also run that with --local."
+            ? "It may have raised the schema, so it is not rolled back. If the jar was not at fault, remove the cause and run the same update there again. Otherwise run backend:update --upgrade-schema with a corrected jar. On a server that cannot reach the metadata store, also run that with --local."
             : "Once the cause is removed, repeat the command, or run backend:update with another jar.";
     return "The rollout of %s is halted, and has reached server %s. %s"
         .formatted(rollout.change().title(), String.join(", ", rollout.servers()), remedy);

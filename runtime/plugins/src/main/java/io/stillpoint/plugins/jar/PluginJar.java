@@ -4,6 +4,7 @@ import io.stillpoint.support.config.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
@@ -16,6 +17,7 @@ import org.osgi.framework.Version;
  * @param file the location; install only private copies, which cannot change after verification
  * @param backends the backends that it provides; never empty
  * @param schema the version of the layout that it gives its databases; 0 if it declares none
+ * @param upgradesOffline whether it upgrades a schema only while no older server uses the database
  * @param sha256 the digest of the file in lowercase hexadecimal
  * @param imports the Import-Package clauses
  * @param requirements the Require-Capability clauses
@@ -27,6 +29,7 @@ public record PluginJar(
     Version version,
     List<BackendNames> backends,
     int schema,
+    boolean upgradesOffline,
     String sha256,
     List<Clause> imports,
     List<Clause> requirements,
@@ -80,9 +83,12 @@ public record PluginJar(
               + "docs/writing-a-backend/README.md.");
     }
     String symbolicName = name.get(0).names().get(0);
-    List<BackendNames> backends =
+    List<Clause> capabilities =
         Clause.parse(headers.getValue("Provide-Capability")).stream()
             .filter(clause -> clause.names().contains(CAPABILITY))
+            .toList();
+    List<BackendNames> backends =
+        capabilities.stream()
             .map(clause -> BackendNames.of(symbolicName, clause.attributes()))
             .toList();
     if (backends.isEmpty()) {
@@ -97,26 +103,21 @@ public record PluginJar(
     for (BackendNames names : backends) {
       names.requireUsable(displayName);
     }
+    Map<String, String> attributes = capabilities.get(0).attributes();
     return new PluginJar(
         file,
         symbolicName,
         version(headers, displayName),
         backends,
-        schema(headers.getValue("Provide-Capability"), displayName),
+        schema(attributes.getOrDefault("schema", "0"), displayName),
+        "offline".equals(attributes.get("upgrade")),
         sha256,
         Clause.parse(headers.getValue("Import-Package")),
         Clause.parse(headers.getValue("Require-Capability")),
         Clause.parse(headers.getValue("Require-Bundle")));
   }
 
-  /** Reads the schema version from a {@code Provide-Capability} header. */
-  private static int schema(String capabilities, String displayName) throws RejectedJarException {
-    String text =
-        Clause.parse(capabilities).stream()
-            .filter(clause -> clause.names().contains(CAPABILITY))
-            .map(clause -> clause.attributes().getOrDefault("schema", "0"))
-            .findFirst()
-            .orElse("0");
+  private static int schema(String text, String displayName) throws RejectedJarException {
     if (!text.matches("\\d{1,9}")) {
       throw new RejectedJarException(
           displayName + " has the schema version '" + text + "', which is not a whole number.");

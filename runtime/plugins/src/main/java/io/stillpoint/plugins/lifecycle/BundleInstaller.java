@@ -134,7 +134,7 @@ final class BundleInstaller {
     } else if (result.outcome() instanceof Outcome.Failed failed) {
       copies.forget(jar.symbolicName());
       throw new AdminException(
-          "%s does not work. %s It stays installed, because it may have upgraded the schema. Update to a corrected version."
+          "%s does not work. %s It stays installed, because it may have upgraded the schema. Remove the cause and repeat the command, or update to a corrected version."
               .formatted(jar.title(), failed.problem()));
     } else if (result.outcome() instanceof Outcome.RolledBack rolledBack) {
       throw new AdminException(

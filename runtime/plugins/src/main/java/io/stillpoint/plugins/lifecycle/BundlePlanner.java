@@ -1,6 +1,7 @@
 package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.engine.admin.ChangeGuard;
+import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundles;
@@ -21,6 +22,7 @@ final class BundlePlanner {
   private final JarCopies copies;
   private final BackendBundles bundles;
   private final ChangeGuard guard;
+  private final Deployment deployment;
 
   /** The digest of the last intact jar. A rollout plans twice, and verifying unpacks everything. */
   private String lastVerified = "";
@@ -31,13 +33,15 @@ final class BundlePlanner {
       RequirementChecker requirements,
       JarCopies copies,
       BackendBundles bundles,
-      ChangeGuard guard) {
+      ChangeGuard guard,
+      Deployment deployment) {
     this.framework = framework;
     this.lifecycle = lifecycle;
     this.requirements = requirements;
     this.copies = copies;
     this.bundles = bundles;
     this.guard = guard;
+    this.deployment = deployment;
   }
 
   /** Plans to run a jar. */
@@ -130,6 +134,27 @@ final class BundlePlanner {
     if (!lifecycle.instances(bundle, each -> each.home() && each.inMemory()).isEmpty()) {
       throw new RejectedJarException(
           "The home instance is in memory, so an update of its backend would lose its own rollout. Add --local.");
+    }
+  }
+
+  /**
+   * Keeps an operator from replacing a version that serves with one that would wait for the other
+   * servers to stop. An instance that does not serve here has nothing to lose, and its database may
+   * be upgraded already.
+   */
+  void requireUpgradeCanBegin(BundlePlan plan) throws RejectedJarException {
+    if (!(plan instanceof BundlePlan.Replace replace)
+        || replace.isReversible()
+        || !replace.jar().upgradesOffline()) {
+      return;
+    }
+    for (String instance : lifecycle.serving(replace.bundle())) {
+      List<String> others = deployment.otherServersUsing(instance);
+      if (!others.isEmpty()) {
+        throw new RejectedJarException(
+            "%s cannot upgrade the schema of '%s' while other servers use it: %s. Nothing was changed. Stop the other servers, and repeat the command."
+                .formatted(replace.jar().title(), instance, String.join(", ", others)));
+      }
     }
   }
 

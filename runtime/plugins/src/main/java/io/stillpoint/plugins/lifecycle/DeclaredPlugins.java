@@ -92,8 +92,9 @@ public final class DeclaredPlugins {
         () -> {
           PluginJar jar = storeShareable(file);
           planner.requireDurableHome(planner.requireInstalled(jar));
-          boolean upgrade =
-              mayRaiseSchema(planner.planToRun(jar, consent)) && consent.schemaUpgrade();
+          BundlePlan plan = planner.planToRun(jar, consent);
+          planner.requireUpgradeCanBegin(plan);
+          boolean upgrade = mayRaiseSchema(plan) && consent.schemaUpgrade();
           return new Update(
               declarationOf(jar), new Terms(Occasion.CHANGE, consent.discard(), upgrade));
         });

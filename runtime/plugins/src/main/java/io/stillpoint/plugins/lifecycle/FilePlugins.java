@@ -30,6 +30,7 @@ final class FilePlugins implements DeployWatcher.Deployer {
   private final DeployedJars deployed;
   private final Overrides overrides;
   private final JarCopies copies;
+  private final BundlePlanner planner;
   private final FrameworkOperations framework;
 
   FilePlugins(
@@ -39,6 +40,7 @@ final class FilePlugins implements DeployWatcher.Deployer {
       DeployedJars deployed,
       Overrides overrides,
       JarCopies copies,
+      BundlePlanner planner,
       FrameworkOperations framework) {
     this.runner = runner;
     this.plugins = plugins;
@@ -46,6 +48,7 @@ final class FilePlugins implements DeployWatcher.Deployer {
     this.deployed = deployed;
     this.overrides = overrides;
     this.copies = copies;
+    this.planner = planner;
     this.framework = framework;
   }
 
@@ -125,6 +128,7 @@ final class FilePlugins implements DeployWatcher.Deployer {
                         ? " No database waits for a confirmation; see backend:list."
                         : ""));
           }
+          planner.requireUpgradeCanBegin(plan.bundle());
           try {
             return plugins.applyOnProbation(plan);
           } catch (AdminException e) {

@@ -63,7 +63,9 @@ public final class LocalPins {
         () -> {
           PluginJar jar = copies.storeTrusted(file);
           planner.requireInstalled(jar);
-          return plugins.applyOnProbation(planPin(jar.symbolicName(), store.add(jar), consent));
+          PluginSwitch.Plan plan = planPin(jar.symbolicName(), store.add(jar), consent);
+          planner.requireUpgradeCanBegin(plan.bundle());
+          return plugins.applyOnProbation(plan);
         });
   }
 

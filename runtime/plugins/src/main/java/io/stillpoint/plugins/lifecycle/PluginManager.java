@@ -108,7 +108,13 @@ public final class PluginManager implements Plugins {
     lifecycle = new BundleLifecycle(framework, engine, checks, bundles, journal, stuck);
     planner =
         new BundlePlanner(
-            framework, lifecycle, new RequirementChecker(context), copies, bundles, guard);
+            framework,
+            lifecycle,
+            new RequirementChecker(context),
+            copies,
+            bundles,
+            guard,
+            deployment);
     BundleInstaller installer = new BundleInstaller(framework, lifecycle, copies, folders, journal);
     probation = new Probation(store, bundles, engine, checks, statistics);
     SchemaUpgrades upgrades = new SchemaUpgrades();
@@ -121,7 +127,8 @@ public final class PluginManager implements Plugins {
         new DeclaredPlugins(
             runner, plugins, store, deployed, overrides, copies, planner, probation, stuck);
     pins = new LocalPins(runner, plugins, store, deployed, overrides, copies, planner, deployment);
-    files = new FilePlugins(runner, plugins, store, deployed, overrides, copies, framework);
+    files =
+        new FilePlugins(runner, plugins, store, deployed, overrides, copies, planner, framework);
     watcher = new DeployWatcher(deployed, store, files);
     rollback = new AutomaticRollback(runner, plugins, store, probation);
     starter =
