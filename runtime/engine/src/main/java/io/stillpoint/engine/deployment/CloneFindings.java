@@ -76,14 +76,15 @@ public final class CloneFindings implements FindingSource {
         new Remedy(
             "move",
             "Takes over the other databases, the triggers, the migrations and the backup store."
-                + " Choose this only if no server will use the original database again.",
+                + " Choose this only if no server will use the database at the old address again.",
             Remedy.Kind.CHOICE,
             () -> confirm(move));
-    String evidence =
-        move.equals(UnconfirmedMove.RIVAL)
-            ? " The servers of another copy use the databases of its other instances."
-            : " It was registered at " + String.join(" and ", new TreeSet<>(move.from())) + ".";
-    return new Finding(SUBJECT, InstanceRecord.MAY_BE_CLONE + evidence, List.of(confirm, detach));
+    return new Finding(
+        SUBJECT,
+        "%s It was registered at %s."
+            .formatted(
+                InstanceRecord.MAY_BE_CLONE, String.join(" and ", new TreeSet<>(move.from()))),
+        List.of(confirm, detach));
   }
 
   private void confirm(UnconfirmedMove move) {

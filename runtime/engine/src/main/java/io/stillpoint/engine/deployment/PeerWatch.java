@@ -69,11 +69,6 @@ final class PeerWatch {
     return start != null && stamp > start.stamp();
   }
 
-  /** Returns how many stamps a database has received since the doubt began. */
-  long stampsSinceStart(History found) {
-    return start == null ? 0 : found.stamp().number() - start.stamp();
-  }
-
   boolean isQuiet() {
     return start != null && quiet.hasPassed();
   }

@@ -18,7 +18,6 @@ import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -105,7 +104,7 @@ final class TimelineCheck {
     }
     History found = reading.entry().history();
     if (found != null && found.continues(reading.expected().history())) {
-      return awaitRival(reading, found).orElseGet(() -> verifyAddress(reading, found));
+      return verifyAddress(reading, found);
     }
     try {
       return verifyDivergence(reading);
@@ -290,46 +289,6 @@ final class TimelineCheck {
     return Verdict.ADMITTED;
   }
 
-  /**
-   * Holds back a starting server from a shared database that has stamps of which the home knows
-   * nothing. The home was either restored or cloned. If more such stamps arrive, the original is
-   * still running. A single unregistered stamp is normal.
-   */
-  private Optional<Verdict> awaitRival(Reading reading, History found) {
-    InstanceRecord registered = reading.registered();
-    boolean unexplained =
-        reading.expected().equals(registered)
-            && found.stamp().number() > registered.history().stamp().number() + 1;
-    if (!unexplained || isHome() || !target.shared() || witness.isFromThisRun()) {
-      return Optional.empty();
-    }
-    VersionedRow again = readRow();
-    if (again == null || again.revision() != reading.revision()) {
-      // Servers of this home have stamped the database between the two reads.
-      return Optional.empty();
-    }
-    Optional<VersionedRow> homeRow = metadata.get(Timelines.COLLECTION, metadata.home());
-    peers.observe(target.address(), registered, found);
-    if (homeRow.isEmpty() || peers.hasSeenHeartbeat()) {
-      return Optional.empty();
-    }
-    InstanceRecord home = InstanceRecord.decode(homeRow.get().value());
-    if (home.move() != null) {
-      // What was seen before the operator's decision must not count afterward.
-      peers.end();
-    } else if (peers.stampsSinceStart(found) > 1) {
-      metadata.replace(
-          Timelines.COLLECTION,
-          metadata.home(),
-          homeRow,
-          home.withMove(UnconfirmedMove.RIVAL).encode());
-      peers.end();
-    } else if (peers.isQuiet()) {
-      return Optional.empty();
-    }
-    return Optional.of(pending("Another copy of the home may be using its database."));
-  }
-
   private InstanceRecord relocate(InstanceRecord record, History found) {
     return isHome() && !isRegisteredAddress(record)
         ? record.appearedAt(target.address(), found)
@@ -342,7 +301,6 @@ final class TimelineCheck {
     boolean evident =
         move != null
             && !move.detaching()
-            && !move.equals(UnconfirmedMove.RIVAL)
             && (move.from().contains(target.address())
                 || witness.vouchesFor(move, found, servers.id()));
     return evident ? record.withMove(null) : record;

@@ -44,44 +44,6 @@ class ClonedHomeTest extends TimelineFixture {
   }
 
   @Test
-  void isolatesCloneAtTheOriginalsAddress() throws IOException {
-    Server staging = startOn("staging", outdatedHomeAtSameAddress());
-
-    await(
-        "a verdict",
-        () ->
-            staging.backends.isServing(EXTRA)
-                || staging.deployment.cloneGuard.isolation().isPresent());
-
-    assertIsolated(staging);
-    Remedies.apply(findings(staging), SUBJECT, "detach");
-    assertDetached(staging);
-    assertNotIsolated(first);
-  }
-
-  @Test
-  void takesOverFromRivalThatHasStopped() throws IOException {
-    Server next = startOn("next", outdatedHomeAtSameAddress());
-    next.awaitRefusal(EXTRA, "may be a clone");
-    first.stamp(EXTRA);
-    first.stamp(EXTRA);
-    first.close();
-
-    next.deployment.timelines.amendHome(
-        UnconfirmedMove.RIVAL, record -> record.withMove(null), deadline());
-
-    assertNotIsolated(next.awaitServing());
-  }
-
-  @Test
-  void needsNoOperatorForRestoredHomeWithoutRival() throws IOException {
-    Address restored = outdatedHomeAtSameAddress();
-    first.close();
-
-    assertNotIsolated(startOn("next", restored).awaitServing());
-  }
-
-  @Test
   void staysIsolatedAfterRestart() throws IOException {
     Address clone = cloneHome();
     startOn("staging", clone).close();
@@ -288,13 +250,6 @@ class ClonedHomeTest extends TimelineFixture {
 
   private Address cloneHome() throws IOException {
     return new Address("clone", copyOf(home.database));
-  }
-
-  private Address outdatedHomeAtSameAddress() throws IOException {
-    Address copy = new Address(home.name, copyOf(home.database));
-    first.stamp(EXTRA);
-    first.stamp(EXTRA);
-    return copy;
   }
 
   private void copyDataFolder() throws IOException {

@@ -34,7 +34,8 @@ public record InstanceRecord(
     @Nullable UnconfirmedMove move,
     Set<String> disowned) {
   /** Tells an operator of an unconfirmed {@link #move}. */
-  public static final String MAY_BE_CLONE = "The home's database may be a clone.";
+  public static final String MAY_BE_CLONE =
+      "The home's database is at a new address, and may be a clone.";
 
   public static final Layout<InstanceRecord> LAYOUT =
       fields ->

@@ -17,9 +17,6 @@ import java.util.Set;
  * @param detaching whether an operator has declared it a clone, and the detachment has not ended
  */
 public record UnconfirmedMove(Set<String> from, long stamp, boolean detaching) {
-  /** The address is unchanged, but the servers of another home use this home's other databases. */
-  public static final UnconfirmedMove RIVAL = new UnconfirmedMove(Set.of(), 0, false);
-
   static final Layout<UnconfirmedMove> LAYOUT =
       fields ->
           new UnconfirmedMove(
