@@ -96,7 +96,13 @@ public final class FelixServer implements AutoCloseable {
       TestContainer container = new NativeTestContainer(system, factory);
       container.start();
       BundleContext context = factory.framework.getBundleContext();
-      return new FelixServer(container, context, awaitEndpoint(context, home));
+      URI endpoint = awaitEndpoint(context, home);
+      ServiceHandle authenticator =
+          ServiceHandle.of(context, "io.stillpoint.engine.dynamodb.auth.SignatureAuthenticator");
+      Waits.until(
+          "the server has caught up",
+          () -> authenticator.call("holdsUnsignedRequests").equals(false));
+      return new FelixServer(container, context, endpoint);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

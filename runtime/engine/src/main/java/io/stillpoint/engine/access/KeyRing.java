@@ -137,6 +137,11 @@ public final class KeyRing {
     return records.knowsWithdrawals();
   }
 
+  /** Returns whether this server is new, and its first catch-up is under way. Does not block. */
+  public boolean isJoining() {
+    return !records.hasJoined() && records.refusal().isEmpty();
+  }
+
   /** Returns whether the server was started with {@code --no-auth}. */
   public boolean isNoAuth() {
     return options.noAuth();

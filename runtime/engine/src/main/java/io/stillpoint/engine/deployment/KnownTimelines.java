@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.deployment.timeline.History;
 import io.stillpoint.engine.deployment.timeline.Timeline;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -24,11 +25,31 @@ import org.osgi.service.component.annotations.Reference;
 public final class KnownTimelines {
   private final BackendDirectory backends;
   private final Timelines timelines;
+  private final Instant started;
 
   @Activate
   public KnownTimelines(@Reference BackendDirectory backends, @Reference Timelines timelines) {
     this.backends = backends;
     this.timelines = timelines;
+    started = backends.clock().instant();
+  }
+
+  /** Returns whether a time precedes this server's start, so that it may have missed a rollback. */
+  public boolean isBeforeStart(Instant time) {
+    return time.isBefore(started);
+  }
+
+  /** Returns whether the home's timeline began before this server's start. */
+  public boolean isHomeFromBeforeStart() {
+    return timelines
+        .homeHistory()
+        .filter(home -> isBeforeStart(home.current().started()))
+        .isPresent();
+  }
+
+  /** Like {@link #awaitsAcknowledgment}, for the home. */
+  public boolean homeAwaitsAcknowledgment() {
+    return timelines.unacknowledgedHomeRollback().isPresent();
   }
 
   /** Returns the ID of an instance's current timeline, or null if it has none. */

@@ -135,6 +135,10 @@ public final class Timelines {
     return known != null && known.witness().isUnchangedFor(MAX_STAMP_AGE);
   }
 
+  Optional<Timeline> unacknowledgedHomeRollback() {
+    return unacknowledgedRollback(metadata.home());
+  }
+
   /** Like {@link #history}, for the home instance. */
   Optional<History> homeHistory() {
     return history(metadata.home());

@@ -11,6 +11,7 @@ import io.stillpoint.engine.admin.DetachedTask;
 import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
@@ -20,6 +21,8 @@ import io.stillpoint.engine.deployment.signed.Rollout;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobRunner;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.table.lifecycle.ControlPlane;
+import io.stillpoint.engine.table.recovery.RestoreMonitor;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
@@ -78,6 +81,8 @@ public final class DeploymentService implements Deployment, HealthCheck {
   private final ServerRegistry servers;
   private final DeploymentStore store;
   private final OutsideEvidence evidence;
+  private final KnownTimelines timelines;
+  private final RestoreMonitor restores;
   private final JarRepository jars;
   private final Reconciler reconciler;
   private final Participant participant;
@@ -113,6 +118,8 @@ public final class DeploymentService implements Deployment, HealthCheck {
       @Reference ServerRegistry servers,
       @Reference DeploymentStore store,
       @Reference OutsideEvidence evidence,
+      @Reference KnownTimelines timelines,
+      @Reference ControlPlane control,
       @Reference JarRepository jars,
       @Reference SettingsSource settings,
       @Reference JobMonitor monitor) {
@@ -121,6 +128,8 @@ public final class DeploymentService implements Deployment, HealthCheck {
     this.servers = servers;
     this.store = store;
     this.evidence = evidence;
+    this.timelines = timelines;
+    restores = control.restores();
     this.jars = jars;
     reconciler = new Reconciler(backends.clock(), servers, store, jars, this::requireTarget);
     participant =
@@ -172,9 +181,14 @@ public final class DeploymentService implements Deployment, HealthCheck {
   private void reconcile() {
     boolean mayJoin = false;
     try {
+      // A restore of the home may have lost what was withdrawn while this server was stopped.
       if (store.hasJoined() && !store.knowsWithdrawals() && awaitEvidence()) {
-        // A restore of the home may have lost what was withdrawn while this server was stopped.
-        store.markJoined();
+        if (timelines.homeAwaitsAcknowledgment()) {
+          mayJoin = true;
+        } else {
+          // An ordinary restart does not wait for the other instances.
+          store.markJoined();
+        }
       }
       boolean current = store.isReachable() && store.refusal().isEmpty();
       boolean hasRecord = current || !store.known().equals(Revision.NONE);
@@ -194,12 +208,18 @@ public final class DeploymentService implements Deployment, HealthCheck {
     } finally {
       starting = false;
       try {
-        finishStart(mayJoin ? store::markJoined : () -> {});
+        finishStart(mayJoin ? this::compareAndJoin : () -> {});
       } finally {
         reconciling.set(false);
       }
       completedPasses.incrementAndGet();
     }
+  }
+
+  /** Runs once the instances have opened. A restored home may name a table's outdated copy. */
+  private void compareAndJoin() {
+    restores.compareNow();
+    store.markJoined();
   }
 
   /** Returns false if the next pass must try again. A backup store that hangs is left behind. */

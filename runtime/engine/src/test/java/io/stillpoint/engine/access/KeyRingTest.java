@@ -115,7 +115,10 @@ class KeyRingTest {
     SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
     KnownRoles roles = new KnownRoles(ring.records(), settings);
     return new SignatureAuthenticator(
-        ring, roles, new Sessions(ring, roles, ring.records(), settings, engine.backends));
+        ring,
+        roles,
+        new Sessions(ring, roles, ring.records(), settings, engine.backends),
+        engine.deployment.knownTimelines);
   }
 
   private boolean servesUnsigned(KeyRing ring, boolean loopback) {

@@ -8,6 +8,7 @@ import io.stillpoint.engine.access.SigningSecret;
 import io.stillpoint.engine.access.role.RoleDirectory;
 import io.stillpoint.engine.access.session.SessionTokens;
 import io.stillpoint.engine.access.session.Sessions;
+import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.engine.request.Request;
@@ -27,13 +28,28 @@ public final class SignatureAuthenticator implements Authenticator {
   private final KeyRing ring;
   private final RoleDirectory roles;
   private final Sessions sessions;
+  private final KnownTimelines timelines;
 
   @Activate
   public SignatureAuthenticator(
-      @Reference KeyRing ring, @Reference RoleDirectory roles, @Reference Sessions sessions) {
+      @Reference KeyRing ring,
+      @Reference RoleDirectory roles,
+      @Reference Sessions sessions,
+      @Reference KnownTimelines timelines) {
     this.ring = ring;
     this.roles = roles;
     this.sessions = sessions;
+    this.timelines = timelines;
+  }
+
+  /**
+   * Returns whether this server is still starting on a home that may have been restored. Such a
+   * home can name a table's outdated copy, so unsigned requests must wait as signed ones do.
+   */
+  public boolean holdsUnsignedRequests() {
+    return !ring.knowsRevocations()
+        && (timelines.homeAwaitsAcknowledgment()
+            || (ring.isJoining() && timelines.isHomeFromBeforeStart()));
   }
 
   @Override
@@ -69,6 +85,9 @@ public final class SignatureAuthenticator implements Authenticator {
   private Optional<Signer> verifiedSigner(Request request, Service service) {
     Envelope envelope = request.envelope();
     if (!needsSignature(envelope)) {
+      if (envelope != null && holdsUnsignedRequests()) {
+        throw notCaughtUp();
+      }
       return Optional.empty();
     }
     RequestSignature signature = SignatureParser.parse(envelope);
@@ -138,8 +157,7 @@ public final class SignatureAuthenticator implements Authenticator {
     signature.checkForm();
     signature.checkScope(service);
     if (!ring.knowsRevocations() && !ring.state().undecryptable().contains(signature.keyId())) {
-      throw new ServiceException(
-          ErrorType.SERVICE_UNAVAILABLE, "This server has not caught up with its deployment yet.");
+      throw notCaughtUp();
     }
     String token = SignatureParser.sessionToken(envelope);
     Signer signer =
@@ -148,6 +166,11 @@ public final class SignatureAuthenticator implements Authenticator {
             : key(signature.keyId());
     signature.checkSignedHeaders(service);
     return signer;
+  }
+
+  private static ServiceException notCaughtUp() {
+    return new ServiceException(
+        ErrorType.SERVICE_UNAVAILABLE, "This server has not caught up with its deployment yet.");
   }
 
   private Signer key(String id) {

@@ -195,6 +195,10 @@ public final class ControlPlane implements AutoCloseable {
     return changeLogs;
   }
 
+  public RestoreMonitor restores() {
+    return restores;
+  }
+
   public TableSizes sizes() {
     return sizes;
   }

@@ -79,7 +79,15 @@ public final class RestoreMonitor implements AutoCloseable {
     }
   }
 
-  private void audit() {
+  /** Compares the instances that are serving, and then drops outdated routes. Blocks. */
+  public void compareNow() {
+    if (backends.instances().size() > 1) {
+      runUnlessUnavailable(this::audit);
+      runUnlessUnavailable(tables::revalidateAll);
+    }
+  }
+
+  private synchronized void audit() {
     woken.set(false);
     for (TableCopies table :
         inventory.find(found -> found.disagrees() || hasOutdatedRoute(found))) {

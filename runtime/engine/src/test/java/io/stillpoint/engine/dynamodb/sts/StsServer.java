@@ -85,7 +85,8 @@ final class StsServer implements AutoCloseable {
     KnownRoles known = new KnownRoles(records, settings);
     roles = new RoleAdmin(records, known);
     Sessions sessions = new Sessions(ring, known, records, settings, engine.backends);
-    authenticator = new SignatureAuthenticator(ring, known, sessions);
+    authenticator =
+        new SignatureAuthenticator(ring, known, sessions, engine.deployment.knownTimelines);
     service =
         new SecurityTokenService(
             authenticator, known, identities, sessions, settings, engine.backends);
