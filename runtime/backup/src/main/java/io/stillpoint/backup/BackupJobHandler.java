@@ -3,6 +3,7 @@ package io.stillpoint.backup;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.Throttle;
+import io.stillpoint.engine.deployment.signed.OutsideEvidence;
 import io.stillpoint.engine.job.JobDeclinedException;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobHandler.Step;
@@ -46,6 +47,11 @@ abstract class BackupJobHandler implements JobHandler {
   /** Does about {@link #STEP_DURATION} of work. */
   abstract Step advance();
 
+  /** See {@link OutsideEvidence#suspectsRollbackSince}. */
+  boolean suspectsRollback() {
+    return false;
+  }
+
   /** Called once every server can see a new reason why the job waits. */
   void onWaiting() {}
 
@@ -56,14 +62,14 @@ abstract class BackupJobHandler implements JobHandler {
     try {
       // The runner rarely saves a job that waits, and would notice its cancellation late.
       attempt.confirm();
-      if (!begun) {
+      if (!begun && !suspectsRollback()) {
         if (mayBeRevived()) {
           return new Step.Stop(ROLLED_BACK);
         }
         requireSigned();
         begun = true;
       }
-      Step step = advance();
+      Step step = begun ? advance() : waitFor(OutsideEvidence.WAIT_REASON);
       if (obstacle.exists() && !obstacle.equals(earlier)) {
         attempt.save(step);
         onWaiting();

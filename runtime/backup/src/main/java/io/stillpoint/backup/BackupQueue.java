@@ -59,7 +59,7 @@ public final class BackupQueue {
   }
 
   void submit(BackupJob job) {
-    store.add(queueId(job.id()), job.with(Parameter.TIMELINE, timelines.home()).encode());
+    store.add(queueId(job.id()), job.with(Parameter.TIMELINE, timelines.readHome()).encode());
   }
 
   void withdraw(BackupJob job, Problem reason) {

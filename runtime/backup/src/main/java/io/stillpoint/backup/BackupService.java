@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupJob.Kind;
 import io.stillpoint.backup.BackupJob.Parameter;
 import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.config.StoreAccess;
 import io.stillpoint.backup.continuous.ContinuousBackups;
 import io.stillpoint.backup.continuous.LogPins;
 import io.stillpoint.backup.files.BackupInfo;
@@ -21,6 +22,7 @@ import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.RecordSigner;
+import io.stillpoint.engine.deployment.signed.OutsideEvidence;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobMonitor;
@@ -66,6 +68,8 @@ public final class BackupService implements AutoCloseable {
   private static final int THREADS = 4;
   private static final Duration SNAPSHOT_WAIT = Duration.ofSeconds(2);
   private static final Duration SOURCE_WAIT = Duration.ofSeconds(4);
+
+  private static final Duration OWNER_WAIT = Duration.ofSeconds(5);
 
   /** A running deployment saves its state at least every minute. */
   private static final Duration RECENT_SAVE = Duration.ofMinutes(2);
@@ -140,11 +144,28 @@ public final class BackupService implements AutoCloseable {
     return new BackupService(context, monitor, lease);
   }
 
+  /** See {@link OutsideEvidence#suspectsRollbackSince}. */
+  public boolean suspectsRollbackSince(Instant accepted) {
+    return context.host().timelines().isBeforeStart(accepted)
+        && (stores().awaitedStore().isPresent()
+            || storeCalls.call(Deadline.after(OWNER_WAIT), this::isBehindStore).orElse(false));
+  }
+
+  private boolean isBehindStore() {
+    try {
+      return context.owner().examine(stores().store()) instanceof StoreAccess.Forked forked
+          && !forked.newTimeline();
+    } catch (BackupException e) {
+      return false;
+    }
+  }
+
   private JobHandler resume(BackupJob job, JobHandler.Attempt attempt) {
     return switch (job.kind()) {
       case BACKUP, EXPORT ->
           new WriteHandler(context, job, attempt, compressors, sources, pins, () -> onStarted(job));
-      case RESTORE, IMPORT -> new LoadHandler(context, job, attempt, sources);
+      case RESTORE, IMPORT ->
+          new LoadHandler(context, job, attempt, sources, this::suspectsRollbackSince);
       case DELETE -> new DeleteHandler(context, job, attempt);
       case VERIFY -> new VerifyHandler(context, job, attempt, continuous);
     };

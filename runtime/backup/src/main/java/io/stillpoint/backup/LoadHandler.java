@@ -25,8 +25,10 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,7 @@ final class LoadHandler extends BackupJobHandler {
   private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(30);
 
   private final ItemSources sources;
+  private final Predicate<Instant> suspectsRollbackSince;
   private final JobBudget.Claim claim;
   private final Countdown creationDeadline = context.host().clock().after(CREATION_TIMEOUT);
 
@@ -60,15 +63,26 @@ final class LoadHandler extends BackupJobHandler {
   private LoadCheckpoint checkpoint;
   private Problem warning = Problem.NONE;
 
-  LoadHandler(BackupContext context, BackupJob job, Attempt attempt, ItemSources sources) {
+  LoadHandler(
+      BackupContext context,
+      BackupJob job,
+      Attempt attempt,
+      ItemSources sources,
+      Predicate<Instant> suspectsRollbackSince) {
     super(context, job, attempt);
     checkpoint = LoadCheckpoint.decode(attempt.checkpoint());
     this.sources = sources;
+    this.suspectsRollbackSince = suspectsRollbackSince;
     claim =
         context
             .host()
             .budget()
             .claim(Category.RESTORE, () -> job.kind().label() + " of " + job.table().name());
+  }
+
+  @Override
+  boolean suspectsRollback() {
+    return suspectsRollbackSince.test(job().requested());
   }
 
   @Override

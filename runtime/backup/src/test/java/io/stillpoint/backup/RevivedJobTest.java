@@ -120,6 +120,29 @@ class RevivedJobTest {
   }
 
   @Test
+  void acceptsNoJobOnATimelineThatHasEnded() {
+    home.dump(server.engine);
+    home.restore();
+    BackupJob job =
+        server.service.newJob(
+            BackupJob.Kind.EXPORT, DeploymentsFixture.definition(server, BackupServer.TABLE));
+
+    server.engine.clock.advanceUntil("the job is accepted", () -> tryStart(job));
+
+    awaitNoJobs();
+    server.expect(job.id(), "COMPLETED");
+  }
+
+  private boolean tryStart(BackupJob job) {
+    try {
+      server.service.start(job.with(BackupJob.Parameter.BUCKET, "files"));
+      return true;
+    } catch (TransientException e) {
+      return false;
+    }
+  }
+
+  @Test
   void startsAVerificationAgain() {
     server.createTable("Slow", 20, 1);
     VerificationAdmin verifier = new VerificationAdmin(server.service, server.engine.host);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.backup.admin.BackupSummary;
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.config.StoreOwner;
@@ -20,6 +21,7 @@ import io.stillpoint.engine.access.TestKeys;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
+import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.engine.testing.TestBackend;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -179,6 +182,26 @@ class StoreRollbackTest extends DeploymentsFixture {
   }
 
   @Test
+  @Tag("OPS-22")
+  void resumesNoRestoreAfterRollbackThatOnlyStoreShows() throws IOException {
+    String backup = backUp(first, "Music");
+    first.onStep =
+        step -> {
+          throw new TransientException("The job stays unfinished");
+        };
+    String id = first.backups.restore(backup, "Copy", null);
+    BackupServer next = replaceServerAndHome(dump());
+    Supplier<JobReport> job = () -> next.service.jobs().find(id).orElseThrow().report();
+    next.engine.clock.advanceUntil(
+        "the job is resumed",
+        () -> job.get().hasEnded() || job.get().toString().contains("rolled back"));
+
+    awaitTakeover(next);
+
+    assertContains("rolled back", next.expect(id, "FAILED").toString());
+  }
+
+  @Test
   void appliesSavedRevocationBeforeTakeover() throws IOException {
     String kept = key(first, "kept");
     key(first, "leaked");
@@ -237,7 +260,11 @@ class StoreRollbackTest extends DeploymentsFixture {
     assertThrows(BackupException.class, invalid::store);
 
     new SavedEvidence(
-            first.engine.host, invalid, new KeyRecovery(first.keys), TestKeys.evidence(first.keys))
+            first.engine.host,
+            invalid,
+            first.service,
+            new KeyRecovery(first.keys),
+            TestKeys.evidence(first.keys))
         .apply();
   }
 

@@ -1,6 +1,7 @@
 package io.stillpoint.backup.recovery;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
@@ -10,6 +11,7 @@ import io.stillpoint.engine.deployment.signed.RecordEvidence;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
+import java.time.Instant;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -28,6 +30,7 @@ public final class SavedEvidence implements OutsideEvidence {
 
   private final FeatureHost host;
   private final BackupStores stores;
+  private final BackupService service;
   private final KeyRecovery keys;
   private final RecordEvidence records;
 
@@ -35,10 +38,12 @@ public final class SavedEvidence implements OutsideEvidence {
   public SavedEvidence(
       @Reference FeatureHost host,
       @Reference BackupStores stores,
+      @Reference BackupService service,
       @Reference KeyRecovery keys,
       @Reference RecordEvidence records) {
     this.host = host;
     this.stores = stores;
+    this.service = service;
     this.keys = keys;
     this.records = records;
   }
@@ -48,6 +53,11 @@ public final class SavedEvidence implements OutsideEvidence {
     if (!Wait.until(Deadline.after(RETRY_TIME), RETRY_INTERVAL, this::tryApply)) {
       LOG.warn("Starting without the saved state, because the backup store cannot be read.");
     }
+  }
+
+  @Override
+  public boolean suspectsRollbackSince(Instant accepted) {
+    return service.suspectsRollbackSince(accepted);
   }
 
   private boolean tryApply() {

@@ -86,7 +86,7 @@ public final class StateSaver {
     this.keys = keys;
     this.evidence = evidence;
     this.takeover = takeover;
-    savedEvidence = new SavedEvidence(host, service.stores(), keys, evidence);
+    savedEvidence = new SavedEvidence(host, service.stores(), service, keys, evidence);
     owner = new StoreOwner(host, service.stores());
     scheduler = new Scheduler(host.clock(), "state-saver", 1);
   }

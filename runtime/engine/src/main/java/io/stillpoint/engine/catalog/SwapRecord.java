@@ -30,7 +30,7 @@ import java.util.Optional;
  * @param changedAt when the state last changed
  * @param problem why the move was aborted or started again, or empty
  * @param waitReason what is delaying the job, or empty
- * @param timeline the home's timeline when an operator last changed the state, if it had one
+ * @param timeline the home's timeline when an operator asked for the move, if it had one
  * @param revision the revision of this record, or 0 if not yet stored
  */
 public record SwapRecord(

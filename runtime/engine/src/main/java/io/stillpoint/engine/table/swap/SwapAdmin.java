@@ -20,6 +20,7 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.signed.OutsideEvidence;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.hook.StepListener;
@@ -66,11 +67,19 @@ public final class SwapAdmin implements Swaps {
       @Reference PlacementRules placementRules,
       @Reference TableDirectory tables,
       @Reference KnownTimelines timelines,
+      @Reference OutsideEvidence evidence,
       @Reference SettingsSource settings,
       @Reference JobMonitor monitor) {
     this(
         new SwapContext(
-            backends, metadata, registry, placementRules, tables, timelines, StepListener.none()),
+            backends,
+            metadata,
+            registry,
+            placementRules,
+            tables,
+            timelines,
+            evidence::suspectsRollbackSince,
+            StepListener.none()),
         settings,
         monitor,
         SwapJobs.LEASE);
@@ -314,7 +323,8 @@ public final class SwapAdmin implements Swaps {
                     .update(
                         Objects.requireNonNull(current.get())
                             .withState(next, Optional.empty(), context.now())
-                            .requestedOn(context.homeTimeline())));
+                            .requestedOn(
+                                next == State.MOVING ? context.homeTimeline() : Optional.empty())));
   }
 
   private List<SwapSummary> submit(List<SwapRecord> records) {

@@ -22,6 +22,7 @@ import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.server.hook.StepListener;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,7 @@ public record SwapContext(
     PlacementRules placementRules,
     TableDirectory tables,
     KnownTimelines timelines,
+    Predicate<Instant> suspectsRollbackSince,
     StepListener<SwapStep.Event> onStep) {
   public SwapRecords records() {
     return new SwapRecords(metadata);
@@ -74,7 +76,7 @@ public record SwapContext(
   }
 
   Optional<String> homeTimeline() {
-    return Optional.ofNullable(timelines.home());
+    return Optional.ofNullable(timelines.readHome());
   }
 
   TableIntents intents() {

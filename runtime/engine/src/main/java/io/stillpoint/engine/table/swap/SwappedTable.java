@@ -241,6 +241,12 @@ final class SwappedTable {
     save();
   }
 
+  /** Returns whether it is too early to trust {@link #mayHaveLostAbort}. */
+  boolean suspectsRollback() {
+    return record.state() == State.MOVING
+        && context.suspectsRollbackSince().test(record.changedAt());
+  }
+
   /** Returns whether the home was rolled back after an operator asked for this move. */
   boolean mayHaveLostAbort() {
     return record.state() == State.MOVING

@@ -17,6 +17,7 @@ import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.State;
+import io.stillpoint.engine.deployment.signed.OutsideEvidence;
 import io.stillpoint.engine.item.write.TokenSweeper;
 import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.engine.job.transfer.Comparison;
@@ -98,6 +99,11 @@ final class TableMover {
 
   /** Performs an action and saves the result. Returns false if the swap must wait. */
   boolean advance(SwappedTable table, Action action) {
+    if (BEGINNING.contains(action) && table.suspectsRollback()) {
+      table.waitReason = Optional.of(OutsideEvidence.WAIT_REASON);
+      table.save();
+      return false;
+    }
     if (BEGINNING.contains(action) && table.mayHaveLostAbort()) {
       table.abort("The metadata store was rolled back while the swap ran. Start it again.");
       return true;

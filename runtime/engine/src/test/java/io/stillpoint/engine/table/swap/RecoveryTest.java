@@ -123,6 +123,20 @@ class RecoveryTest {
   }
 
   @Test
+  @Tag("OPS-22")
+  void waitsWhileRollbackIsSuspected() {
+    cluster.second.swaps.close();
+    server.suspectsRollback = true;
+    server.swap(TABLE, "right");
+    server.awaitProblem(TABLE, "whether the home was rolled back");
+    assertEquals("left", server.servedBy(TABLE));
+
+    server.suspectsRollback = false;
+
+    server.awaitState(TABLE, "CUT_OVER");
+  }
+
+  @Test
   void fallsBackToOldCopyOnlyWithConsent() {
     cutOver();
     assertEquals(List.of(), server.recovery.findings());

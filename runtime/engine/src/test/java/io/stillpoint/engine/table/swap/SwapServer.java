@@ -73,6 +73,7 @@ final class SwapServer implements AutoCloseable {
   private final boolean sharesHome;
 
   final JobMonitor monitor;
+  volatile boolean suspectsRollback;
   private final EngineService engine;
   private final Map<String, TestBackend> instances;
 
@@ -183,6 +184,7 @@ final class SwapServer implements AutoCloseable {
             deployment.placementRules,
             directory,
             deployment.knownTimelines,
+            accepted -> suspectsRollback,
             StepListeners.of(event -> onStep.accept(event.table(), event.step())));
 
     swaps = SwapAdmin.of(context, settings, monitor, lease);
