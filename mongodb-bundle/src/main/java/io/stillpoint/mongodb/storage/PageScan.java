@@ -59,17 +59,17 @@ final class PageScan {
         turn.take();
         add(scan.next(reader, wanted, bytes));
       } else {
-        add(scan.next(limited(reader, wanted, bytes), wanted, bytes));
+        add(scan.next(limited(reader, turn, wanted, bytes), wanted, bytes));
       }
     }
   }
 
   /** The engine has reserved the page's own bytes, so a chunk may have those in addition. */
-  private DocumentReader limited(DocumentReader reader, int wanted, long bytes) {
+  private DocumentReader limited(
+      DocumentReader reader, LargeReads.Turn turn, int wanted, long bytes) {
     long allowed = Math.min(bytes, Integer.MAX_VALUE) + LargeReads.BYTES_PER_CALL;
     return request.fetch() == Fetch.VALUES
-        ? EntryDocuments.withValuesUpTo(
-            LargeReads.valueLimit(allowed, scan.limit(wanted, bytes)), reader)
+        ? EntryDocuments.withValuesUpTo(turn.valueLimit(allowed, scan.limit(wanted, bytes)), reader)
         : reader;
   }
 

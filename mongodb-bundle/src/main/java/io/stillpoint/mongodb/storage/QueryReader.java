@@ -20,6 +20,7 @@ import io.stillpoint.mongodb.entry.EntryDocuments;
 import io.stillpoint.support.concurrent.LargeReads;
 import io.stillpoint.support.concurrent.RequestBatcher;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -53,7 +54,12 @@ final class QueryReader {
       String fence,
       BsonTimestamp time,
       List<Chunk> chunks,
-      NavigableMap<String, BsonDocument> documents) {}
+      NavigableMap<String, BsonDocument> documents) {
+    /** Returns what a page needs to continue, which must not keep the whole group on the heap. */
+    Reply withoutEntries() {
+      return new Reply(record, fence, time, List.of(), Collections.emptyNavigableMap());
+    }
+  }
 
   private final Database database;
   private final FencedTables tables;
@@ -99,10 +105,12 @@ final class QueryReader {
   private void execute(List<Query> group) {
     Deadline deadline = RequestBatcher.latestDeadline(group);
     Optional<Reply> reply;
-    try {
+    try (LargeReads.Turn turn = database.largeReads().newTurn(deadline)) {
       reply =
           database.read(
-              group.get(0).groupKey().consistent(), deadline, view -> fetch(view, group, deadline));
+              group.get(0).groupKey().consistent(),
+              deadline,
+              view -> fetch(view, group, turn, deadline));
     } catch (StaleTableException e) {
       throw e.outcome().exception();
     }
@@ -114,7 +122,8 @@ final class QueryReader {
   }
 
   /** Returns empty if the entries were so much larger than expected that they overflow a reply. */
-  private Optional<Reply> fetch(ReadView view, List<Query> group, Deadline deadline) {
+  private Optional<Reply> fetch(
+      ReadView view, List<Query> group, LargeReads.Turn turn, Deadline deadline) {
     RangeRequest first = group.get(0).request();
     TableRecord record = tables.resolve(first.table(), deadline);
     String fence =
@@ -125,7 +134,7 @@ final class QueryReader {
     // The fence comes last, because a collection that is dropped meanwhile reads as empty.
     finds.add(DocumentReader.findCommand(record.collection(), fence));
     int maxValueBytes =
-        LargeReads.valueLimit(
+        turn.valueLimit(
             (long) group.size() * LargeReads.BYTES_PER_CALL,
             chunks.stream().mapToInt(Chunk::limit).sum());
     return view.queryTogether(finds, EntryDocuments.omittingValuesOver(maxValueBytes))
@@ -157,7 +166,8 @@ final class QueryReader {
     if (page.isComplete()) {
       query.call().complete(page.page());
     } else {
-      continueAlone(query, () -> resume(chunk, reply));
+      Reply origin = reply.withoutEntries();
+      continueAlone(query, () -> resume(chunk, origin));
     }
   }
 

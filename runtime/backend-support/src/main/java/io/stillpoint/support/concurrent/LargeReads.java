@@ -11,13 +11,13 @@ import java.util.concurrent.TimeUnit;
  * receive megabytes.
  *
  * <p>A backend therefore limits what a call receives at first, and a call whose values prove larger
- * reads them during a {@link Turn}. Calls for small values never wait here. Thread-safe.
+ * reads them during a {@link Turn}. Calls for a few small values never wait here. Thread-safe.
  */
 public final class LargeReads {
   /** What a call may receive without a turn. The engine admits one call per 2 MB of heap. */
   public static final int BYTES_PER_CALL = 512 << 10;
 
-  /** A value of up to this size never costs a second read. */
+  /** A value of up to this size costs no second read while a turn is free. */
   public static final int SMALL_VALUE_BYTES = 64 << 10;
 
   /** A reply can have 16 MB, of which a driver holds several copies. */
@@ -67,6 +67,17 @@ public final class LargeReads {
         state = State.TAKEN;
       }
       return state == State.TAKEN;
+    }
+
+    /**
+     * Like {@link LargeReads#valueLimit}, but for so many values that even small ones could add up
+     * to megabytes. Those may exceed {@code bytes} only if the turn can be taken without a wait.
+     */
+    public int valueLimit(long bytes, int values) {
+      long share = bytes / Math.max(1, values);
+      return share < SMALL_VALUE_BYTES && !tryTake()
+          ? (int) share
+          : LargeReads.valueLimit(bytes, values);
     }
 
     /**
