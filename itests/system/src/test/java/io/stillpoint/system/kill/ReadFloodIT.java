@@ -22,6 +22,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ReadFloodIT {
   private static final int CLIENTS = 64;
+  private static final int BATCH_ITEMS = 25;
+  private static final List<String> READS = List.of("GetItem", "Query", "Scan");
   private static final String KEY = "'Key':{'k':{'N':'$K'},'s':{'N':'$S'}}";
   private static final int SMALL_ITEM = CLIENTS;
   private static final String QUERY =
@@ -90,6 +94,67 @@ class ReadFloodIT {
     } finally {
       CassandraTestServer.releaseKeyspace(keyspace);
     }
+  }
+
+  /** The tiny items make each page ask MongoDB for thousands of entries. */
+  @Test
+  void survivesLargerItemsAfterTinyOnesOnMongo() throws Exception {
+    String database = MongoTestServer.createDatabase();
+    var files = MongoServers.config(MongoTestServer.uri(), database, "mongo");
+    try (ServerProcess server = ServerProcess.start(data, files, DenseItemsIT.ENVIRONMENT)) {
+      server.awaitServing("mongo");
+      client = new RawClient(server.endpoint());
+      createTable();
+      String put = "{'PutRequest':{'Item':{'k':{'N':'0'},'s':{'N':'$S'},'v':{'S':'%s'}}}}";
+      for (int first = 0; first < 450; first += BATCH_ITEMS) {
+        String value = first < 150 ? "" : "x".repeat(60_000);
+        sendUntilAccepted("BatchWriteItem", batch(put.formatted(value), first), 0);
+      }
+      String query = QUERY.replace("'Limit':4,", "");
+      for (int round = 0; round < 3; round++) {
+        for (int first : List.of(0, 149)) {
+          flood("Query", fillIn(QUERY, 0));
+          String members = fillIn(query.replace("$K", "0"), first);
+          assertDoesNotThrow(() -> flood("Query", members), server::output);
+        }
+        assertDoesNotThrow(() -> flood("Scan", "'ProjectionExpression':'k'"), server::output);
+      }
+      assertEquals(0, server.stop(), server::output);
+    } finally {
+      MongoTestServer.dropDatabase(database);
+    }
+  }
+
+  /** The capacity of a write depends on the item that it replaces. */
+  @Test
+  void survivesWritesThatReplaceManyItems() throws Exception {
+    try (ServerProcess server = ServerProcess.start(data, List.of(), DenseItemsIT.ENVIRONMENT)) {
+      client = new RawClient(server.endpoint());
+      createTable();
+      load("\\u0001".repeat(400_000));
+      String capacity = ",'ReturnConsumedCapacity':'TOTAL'";
+      String deletes = repeat("{'Delete':{'TableName':'large'," + KEY + "}}", 0, CLIENTS);
+      String transaction = "'TransactItems':[" + deletes + "]" + capacity;
+      HttpResponse<String> refusal =
+          assertDoesNotThrow(() -> send("TransactWriteItems", transaction, 0), server::output);
+      assertTrue(refusal.body().contains("Write fewer items"), refusal::body);
+
+      String delete = "{'DeleteRequest':{" + KEY + "}}";
+      assertDoesNotThrow(
+          () -> flood("BatchWriteItem", key -> batch(delete, key % 3 * BATCH_ITEMS) + capacity),
+          server::output);
+      assertEquals(0, server.stop(), server::output);
+    }
+  }
+
+  private static String batch(String write, int firstKey) {
+    return "'RequestItems':{'large':[" + repeat(write, firstKey, BATCH_ITEMS) + "]}";
+  }
+
+  private static String repeat(String json, int firstKey, int count) {
+    return IntStream.range(firstKey, firstKey + count)
+        .mapToObj(key -> fillIn(json, key))
+        .collect(Collectors.joining(","));
   }
 
   private void survive(String instance, Map<String, List<String>> files) throws Exception {
@@ -152,22 +217,36 @@ class ReadFloodIT {
    * alone.
    */
   private void flood(String operation, String members) throws Exception {
+    flood(operation, key -> members);
+  }
+
+  private void flood(String operation, IntFunction<String> members) throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
       List<Callable<HttpResponse<String>>> calls =
           IntStream.range(0, CLIENTS)
-              .<Callable<HttpResponse<String>>>mapToObj(key -> () -> send(operation, members, key))
+              .<Callable<HttpResponse<String>>>mapToObj(
+                  key -> () -> send(operation, members.apply(key), key))
               .toList();
       for (Future<HttpResponse<String>> call : threads.invokeAll(calls)) {
         HttpResponse<String> response = call.get();
-        assertTrue(
-            List.of(200, 500, 503).contains(response.statusCode()),
-            () -> operation + ": " + response.body());
+        assertTrue(isAllowed(operation, response), () -> operation + ": " + response.body());
       }
     } finally {
       threads.shutdownNow();
     }
-    sendUntilAccepted(operation, members, 0);
+    sendUntilAccepted(operation, members.apply(0), 0);
+  }
+
+  /** A commit that is still running at its deadline has no known outcome, and so gets 500. */
+  private static boolean isAllowed(String operation, HttpResponse<String> response) {
+    return switch (response.statusCode()) {
+      case 200, 503 -> true;
+      case 500 ->
+          !READS.contains(operation)
+              && response.body().contains("may or may not have been applied");
+      default -> false;
+    };
   }
 
   private void sendUntilAccepted(String operation, String members, int key) throws Exception {

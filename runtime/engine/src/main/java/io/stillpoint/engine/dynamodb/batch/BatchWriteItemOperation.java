@@ -62,7 +62,12 @@ public record BatchWriteItemOperation(DataPlane engine) implements Operation {
     CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
     return engine
         .writer()
-        .writeBatch(account, batches, capacity.isRequested(), deadline)
+        .writeBatch(
+            account,
+            batches,
+            capacity.isRequested(),
+            (table, write) -> capacity.addWrite(table, CapacityUnits.Access.WRITE, write),
+            deadline)
         .thenCompose(results -> response(request, results, capacity, deadline));
   }
 
@@ -78,7 +83,6 @@ public record BatchWriteItemOperation(DataPlane engine) implements Operation {
         writeUnprocessed(out, result);
       }
       for (WriteResult write : result.applied()) {
-        capacity.addWrite(result.table(), CapacityUnits.Access.WRITE, write);
         metrics.add(result.table(), write);
       }
     }
@@ -89,6 +93,7 @@ public record BatchWriteItemOperation(DataPlane engine) implements Operation {
             : CompletableFuture.completedFuture(null);
     return measured.thenApply(
         done -> {
+          capacity.orderBy(results.stream().map(result -> result.table().name()).toList());
           capacity.writeArray(out);
           return out.endObject().toBytes();
         });

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ public final class ItemWriter {
   /**
    * The result of a {@link TableBatch}.
    *
+   * @param applied has no old images, because no memory budget covers them after their commit
    * @param unprocessed the actions that were not applied and can be retried
    */
   public record BatchResult(
@@ -81,12 +83,17 @@ public final class ItemWriter {
    * retryable failure leaves actions unprocessed, and fails the stage only if no action was
    * applied. Other failures fail it once no write is under way, and undo nothing.
    *
+   * @param onApplied receives each applied write with its old image, on several threads at once
    * @return one result per batch, in order
    */
   public CompletionStage<List<BatchResult>> writeBatch(
-      String account, List<TableBatch> batches, boolean wantsOld, Deadline deadline) {
+      String account,
+      List<TableBatch> batches,
+      boolean wantsOld,
+      BiConsumer<TableRef, WriteResult> onApplied,
+      Deadline deadline) {
     int totalActions = batches.stream().mapToInt(batch -> batch.actions().size()).sum();
-    BatchWrite write = new BatchWrite(account, totalActions, wantsOld, deadline);
+    BatchWrite write = new BatchWrite(account, totalActions, wantsOld, onApplied, deadline);
     // Applying a table's actions validates them, which is early enough if there is only one table.
     List<TableBatch> validatedFirst = batches.size() == 1 ? List.of() : batches;
     return fanOut
@@ -107,13 +114,20 @@ public final class ItemWriter {
     private final String account;
     private final int totalActions;
     private final boolean wantsOld;
+    private final BiConsumer<TableRef, WriteResult> onApplied;
     private final Deadline deadline;
     private volatile @Nullable RuntimeException lastRefusal;
 
-    BatchWrite(String account, int totalActions, boolean wantsOld, Deadline deadline) {
+    BatchWrite(
+        String account,
+        int totalActions,
+        boolean wantsOld,
+        BiConsumer<TableRef, WriteResult> onApplied,
+        Deadline deadline) {
       this.account = account;
       this.totalActions = totalActions;
       this.wantsOld = wantsOld;
+      this.onApplied = onApplied;
       this.deadline = deadline;
     }
 
@@ -140,7 +154,10 @@ public final class ItemWriter {
       return Stages.recover(
           committed.thenAccept(
               applied -> {
-                result.applied().addAll(applied);
+                for (WriteResult write : applied) {
+                  onApplied.accept(result.table(), write);
+                  result.applied().add(write.withoutOldImage());
+                }
                 result.unprocessed().addAll(actions.subList(applied.size(), actions.size()));
               }),
           failure -> {

@@ -63,13 +63,32 @@ public final class WriteCommitter {
       Deadline deadline) {
     requireNotPaused(writes);
     PendingWrite write =
-        new PendingWrite(storage, writes, token, keysPerRead, deadline, timers.of(deadline));
+        new PendingWrite(
+            storage,
+            limitOldItems(writes, keysPerRead),
+            token,
+            keysPerRead,
+            deadline,
+            timers.of(deadline));
     if (queues.add(write)) {
       run(new CombinedWrite(write));
     } else {
       expiry.arm();
     }
     return write.result;
+  }
+
+  /**
+   * A commit returns the old items of blind writes all at once, outside the memory budget. If they
+   * are more than one read may return, the writes read them first instead.
+   */
+  private static List<ItemWrite> limitOldItems(List<ItemWrite> writes, int keysPerRead) {
+    if (writes.size() <= keysPerRead
+        || writes.stream().filter(write -> write.isBlind() && write.wantsOld()).count()
+            <= keysPerRead) {
+      return writes;
+    }
+    return writes.stream().map(write -> write.wantsOld() ? write.readingFirst() : write).toList();
   }
 
   /** Rejects writes during a swap's write pause, because they would not reach the target. */

@@ -24,6 +24,10 @@ public record WriteResult(
     return effect.newImage();
   }
 
+  WriteResult withoutOldImage() {
+    return new WriteResult(table, key, null, effect);
+  }
+
   /** Returns the attributes that the client asked for, or null if there are none. */
   public @Nullable StoredItem returned(ReturnValues requested) {
     return switch (requested) {

@@ -150,6 +150,7 @@ final class ExpiredItems {
             target.account(),
             List.of(new ItemWriter.TableBatch(ref, actions)),
             false,
+            (table, write) -> {},
             Deadline.after(TIMEOUT)));
   }
 }
