@@ -24,6 +24,9 @@ import org.osgi.annotation.versioning.ConsumerType;
  * io.stillpoint.api.backend.BackendProperties}. It must be thread-safe. Methods may block unless
  * stated otherwise, but must return by their deadline and within one second of {@link #abort}.
  *
+ * <p>A read by key, a lock or a commit may fail with {@code LimitExceededException}, having changed
+ * nothing, if the stored entries that it needs exceed a quarter of the heap.
+ *
  * <p>The methods that return a stage must never block. The engine continues on the thread that
  * completes a stage, so release locks and connections first. If the service declares {@link
  * io.stillpoint.api.backend.BackendProperties#NON_BLOCKING}, the engine also calls these methods on

@@ -17,6 +17,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Failures;
+import io.stillpoint.support.concurrent.ResultLimit;
 import io.stillpoint.support.concurrent.Retry;
 import io.stillpoint.support.concurrent.Wait;
 import java.io.IOException;
@@ -37,6 +38,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -220,9 +222,18 @@ public final class Database implements AutoCloseable {
     return sendAll(all, request -> send(request, deadline), deadline);
   }
 
-  /** Like {@link #executeAll}, but sends each request with {@link #read}. */
+  /**
+   * Like {@link #executeAll}, but sends each request with {@link #read}, and applies a {@link
+   * ResultLimit}.
+   */
   public List<AsyncResultSet> readAll(List<Request> all, Deadline deadline) {
-    return sendAll(all, request -> read(request, deadline), deadline);
+    ResultLimit limit = new ResultLimit();
+    UnaryOperator<AsyncResultSet> count =
+        reply -> {
+          limit.add(ReplyLimits.bytes(reply));
+          return reply;
+        };
+    return sendAll(all, request -> read(request, deadline).thenApply(count), deadline);
   }
 
   private static List<AsyncResultSet> sendAll(

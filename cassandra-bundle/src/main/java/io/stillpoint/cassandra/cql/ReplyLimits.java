@@ -92,7 +92,7 @@ public final class ReplyLimits {
     return bytes(reply) <= Math.min(MAX_SMALL_REPLY_BYTES, rows * LargeReads.SMALL_VALUE_BYTES);
   }
 
-  private static int bytes(AsyncResultSet reply) {
+  static int bytes(AsyncResultSet reply) {
     return reply.getExecutionInfo().getResponseSizeInBytes();
   }
 }

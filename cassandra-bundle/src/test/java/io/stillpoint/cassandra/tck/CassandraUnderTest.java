@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
  * Adapts the Cassandra backend to the TCK. Tests share a keyspace because DDL is slow; clearing its
  * catalog makes all earlier data unreachable.
  */
-record CassandraUnderTest(String keyspace) implements BackendUnderTest {
+public record CassandraUnderTest(String keyspace) implements BackendUnderTest {
   @Override
   public String name() {
     return CassandraTestServer.version();

@@ -110,11 +110,11 @@ public final class ReadView implements DocumentReader {
    * Runs find commands for one collection as a single command, in their order. Not for a consistent
    * view of a sharded cluster.
    *
-   * @param projection applies to the documents of all commands
+   * @param lastStage an aggregation stage for the documents of all commands
    * @return all their documents by ID, or empty if those do not fit in one reply
    */
   public Optional<NavigableMap<String, BsonDocument>> queryTogether(
-      List<BsonDocument> finds, BsonDocument projection) {
+      List<BsonDocument> finds, BsonDocument lastStage) {
     if (needsShardBarriers) {
       throw new IllegalStateException("a union of queries does not pass the shards' barriers");
     }
@@ -123,7 +123,7 @@ public final class ReadView implements DocumentReader {
     for (BsonDocument find : finds.subList(1, finds.size())) {
       pipeline.add(document("$unionWith", document("coll", collection, "pipeline", stages(find))));
     }
-    pipeline.add(document("$project", projection));
+    pipeline.add(lastStage);
     BsonDocument command =
         document(
             "aggregate",

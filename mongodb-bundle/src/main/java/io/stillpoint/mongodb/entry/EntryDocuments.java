@@ -11,11 +11,14 @@ import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.mongodb.database.DocumentReader;
 import io.stillpoint.mongodb.database.Documents;
+import io.stillpoint.mongodb.database.QueryResult;
 import io.stillpoint.mongodb.database.ShardKey;
+import io.stillpoint.support.concurrent.ResultLimit;
 import io.stillpoint.support.segment.SegmentIndexer;
 import java.util.HexFormat;
 import java.util.List;
 import org.bson.BSONException;
+import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
@@ -29,6 +32,9 @@ import org.bson.BsonInt64;
  * own.
  */
 public final class EntryDocuments {
+  /** The limit for a call that needs all values, however large each is. */
+  public static final int ANY_SIZE = Integer.MAX_VALUE;
+
   /** The size from the entry's header. */
   public static final String SIZE = "n";
 
@@ -125,24 +131,54 @@ public final class EntryDocuments {
     return find -> reader.query(find.append("projection", document(VALUE, 0)));
   }
 
-  /** Returns a reader that applies {@link #omittingValuesOver}. */
+  /**
+   * Returns a reader that applies {@link #omittingValuesOver}. With {@link #ANY_SIZE}, the reader
+   * omits no value, and its queries share one {@link ResultLimit} instead.
+   */
   public static DocumentReader withValuesUpTo(int maxBytes, DocumentReader reader) {
-    return find -> reader.query(find.append("projection", omittingValuesOver(maxBytes)));
+    return maxBytes == ANY_SIZE
+        ? withResultLimit(reader)
+        : find -> reader.query(find.append("projection", omittingValuesOver(maxBytes)));
+  }
+
+  private static DocumentReader withResultLimit(DocumentReader reader) {
+    ResultLimit limit = new ResultLimit();
+    return find -> {
+      QueryResult result = reader.query(find);
+      for (BsonDocument stored : result.documents()) {
+        limit.add(stored.get(VALUE) instanceof BsonBinary value ? value.getData().length : 0);
+      }
+      return result;
+    };
   }
 
   /**
    * Returns a projection that replaces each larger value with its length, because MongoDB cannot
    * limit a reply by bytes. It keeps the revision of a fence that is read with the entries.
    */
-  public static BsonDocument omittingValuesOver(int maxBytes) {
+  private static BsonDocument omittingValuesOver(int maxBytes) {
+    return document(VERSION, 1, ShardKey.FIELD, 1, "revision", 1, VALUE, limitedValue(maxBytes));
+  }
+
+  /**
+   * Like {@link #omittingValuesOver}, but returns an aggregation stage. The stage passes small
+   * documents on as they are, which costs MongoDB far less than projecting each.
+   */
+  public static BsonDocument stageOmittingValuesOver(int maxBytes) {
+    BsonDocument isSmall = document("$lte", List.of(document("$bsonSize", "$$ROOT"), maxBytes));
+    BsonDocument limited =
+        document("$mergeObjects", List.of("$$ROOT", document(VALUE, limitedValue(maxBytes))));
+    return document("$replaceWith", document("$cond", List.of(isSmall, "$$ROOT", limited)));
+  }
+
+  private static BsonDocument limitedValue(int maxBytes) {
     BsonDocument length = document("$binarySize", "$" + VALUE);
     BsonDocument isLarge = document("$gt", List.of(length, maxBytes));
     BsonDocument limited =
         document("$cond", List.of(isLarge, document(OMITTED, length), "$" + VALUE));
     // Measuring a damaged value would fail the query, and so the reads of intact entries too.
     BsonDocument isBinary = document("$eq", List.of(document("$type", "$" + VALUE), "binData"));
-    return document(VERSION, 1, ShardKey.FIELD, 1, "revision", 1)
-        .append(VALUE, document("$cond", List.of(isBinary, limited, "$" + VALUE)));
+    return document("$cond", List.of(isBinary, limited, "$" + VALUE));
   }
 
   /** Returns the length of a value that {@link #omittingValuesOver} has omitted, or else 0. */

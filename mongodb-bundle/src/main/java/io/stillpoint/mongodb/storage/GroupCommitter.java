@@ -131,7 +131,7 @@ final class GroupCommitter {
   private void executeLarge(Commit commit) {
     try (LargeReads.Turn turn = database.largeReads().newTurn(commit.deadline())) {
       turn.take();
-      execute(List.of(commit), Integer.MAX_VALUE);
+      execute(List.of(commit), EntryDocuments.ANY_SIZE);
     } catch (RuntimeException | Error e) {
       commit.fail(e);
     }

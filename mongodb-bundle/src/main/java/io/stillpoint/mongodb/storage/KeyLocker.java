@@ -16,6 +16,7 @@ import io.stillpoint.mongodb.catalog.StaleTableException;
 import io.stillpoint.mongodb.database.Call;
 import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.mongodb.database.Transaction;
+import io.stillpoint.mongodb.entry.EntryDocuments;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
@@ -121,7 +122,7 @@ final class KeyLocker {
       tracker.writeContended(transaction, expiry);
       if (!granted) {
         WriteSets locked =
-            new WriteSets(transaction, tables, revisions, checks, Integer.MAX_VALUE, expiry);
+            new WriteSets(transaction, tables, revisions, checks, EntryDocuments.ANY_SIZE, expiry);
         List<@Nullable Entry> entries = checks.stream().map(locked::current).toList();
         locked.write();
         awaitDurable(entries);
@@ -131,7 +132,12 @@ final class KeyLocker {
       Batch batch = awaitBatch();
       WriteSets writeSets =
           new WriteSets(
-              transaction, tables, batch.tables(), batch.changes(), Integer.MAX_VALUE, expiry);
+              transaction,
+              tables,
+              batch.tables(),
+              batch.changes(),
+              EntryDocuments.ANY_SIZE,
+              expiry);
       CommitOutcome result = writeSets.evaluate(batch);
       writeSets.write();
       if (expiry.hasPassed()) {

@@ -106,7 +106,7 @@ final class PointReader {
   private List<Entry> readLarge(Read read) {
     try (LargeReads.Turn turn = database.largeReads().newTurn(read.deadline())) {
       turn.take();
-      return entries(read, fetch(List.of(read), Integer.MAX_VALUE));
+      return entries(read, fetch(List.of(read), EntryDocuments.ANY_SIZE));
     }
   }
 
@@ -135,10 +135,10 @@ final class PointReader {
             .map(table -> plan(tables.resolve(table, deadline), group))
             .toList();
     view.prepare(reader -> lookups.forEach(lookup -> lookup.run(reader)));
+    DocumentReader limited = EntryDocuments.withValuesUpTo(maxValueBytes, view);
     Map<TableId, Fetched> fetched = new HashMap<>();
     for (Lookup lookup : lookups) {
-      Map<String, BsonDocument> found =
-          lookup.run(EntryDocuments.withValuesUpTo(maxValueBytes, view));
+      Map<String, BsonDocument> found = lookup.run(limited);
       tables.check(found.get(lookup.fence()), lookup.record());
       fetched.put(lookup.record().table().id(), new Fetched(lookup.record(), found));
     }

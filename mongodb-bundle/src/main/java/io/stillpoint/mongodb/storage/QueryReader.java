@@ -137,7 +137,7 @@ final class QueryReader {
         turn.valueLimit(
             (long) group.size() * LargeReads.BYTES_PER_CALL,
             chunks.stream().mapToInt(Chunk::limit).sum());
-    return view.queryTogether(finds, EntryDocuments.omittingValuesOver(maxValueBytes))
+    return view.queryTogether(finds, EntryDocuments.stageOmittingValuesOver(maxValueBytes))
         .map(
             documents -> {
               tables.check(documents.get(fence), record);

@@ -56,8 +56,12 @@ final class WriteSet {
   /** The shard key of each entry that its ID does not place. */
   private final Map<String, BsonValue> shardKeys = new HashMap<>();
 
-  /** Reads the entries that the changes need. Unconditional writes need none. */
-  WriteSet(Transaction transaction, TableRecord record, List<Change> changes, int maxValueBytes) {
+  /**
+   * Reads the entries that the changes need, with a reader of the transaction. Unconditional writes
+   * need none.
+   */
+  WriteSet(
+      Transaction transaction, DocumentReader reader, TableRecord record, List<Change> changes) {
     this.record = record;
     List<Change> guarded = new ArrayList<>();
     for (Change change : changes) {
@@ -73,7 +77,6 @@ final class WriteSet {
         needed.add(id);
       }
     }
-    DocumentReader reader = EntryDocuments.withValuesUpTo(maxValueBytes, transaction);
     stored = new HashMap<>(reader.findByIds(record.collection(), needed));
     readGuarded(transaction, guarded);
     // A consumer of the outbox does not know the owners.

@@ -8,7 +8,9 @@ import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.mongodb.catalog.FencedTables;
+import io.stillpoint.mongodb.database.DocumentReader;
 import io.stillpoint.mongodb.database.Transaction;
+import io.stillpoint.mongodb.entry.EntryDocuments;
 import io.stillpoint.support.concurrent.Lookups;
 import java.util.HashMap;
 import java.util.List;
@@ -31,12 +33,13 @@ final class WriteSets {
       Deadline deadline) {
     this.transaction = transaction;
     this.tables = tables;
+    DocumentReader reader = EntryDocuments.withValuesUpTo(maxValueBytes, transaction);
     for (TableRevision table : revisions) {
       List<Change> ofTable =
           changes.stream().filter(change -> change.table().equals(table.table())).toList();
       byTable.put(
           table.table(),
-          new WriteSet(transaction, tables.resolve(table, deadline), ofTable, maxValueBytes));
+          new WriteSet(transaction, reader, tables.resolve(table, deadline), ofTable));
     }
   }
 

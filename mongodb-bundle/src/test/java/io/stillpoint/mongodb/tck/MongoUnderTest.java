@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** Adapts the MongoDB backend to the TCK, using a new database on a shared test server. */
-final class MongoUnderTest implements BackendUnderTest {
+public final class MongoUnderTest implements BackendUnderTest {
   /** The contracts must hold even if the URI asks for weaker guarantees (MONGO-1). */
   private static final String WEAK_OPTIONS =
       "/?readConcernLevel=majority&readPreference=secondary&w=0";
@@ -37,7 +37,7 @@ final class MongoUnderTest implements BackendUnderTest {
   private final Runnable drop;
 
   /** Uses the replica set. */
-  MongoUnderTest() {
+  public MongoUnderTest() {
     name = MongoTestServer.version();
     uri = MongoTestServer.uri();
     database = MongoTestServer.database(MongoTestServer.createDatabase());

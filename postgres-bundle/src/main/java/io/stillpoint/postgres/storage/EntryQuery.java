@@ -14,6 +14,7 @@ import io.stillpoint.postgres.database.Session;
 import io.stillpoint.postgres.database.Sql;
 import io.stillpoint.support.concurrent.LargeReads;
 import io.stillpoint.support.concurrent.Lookups;
+import io.stillpoint.support.concurrent.ResultLimit;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -44,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A missing fence or entry has no row. An entry's value is empty if the caller knows it already,
- * and NULL if it is {@linkplain #omitLargeValues omitted}. Not thread-safe.
+ * and NULL if it is {@linkplain #omitLargeValues omitted} or if all values together exceed the
+ * {@link ResultLimit}. Not thread-safe.
  */
 final class EntryQuery {
   private static final int IS_FENCE = 1;
@@ -55,8 +57,13 @@ final class EntryQuery {
   private static final int WRITE_ID = 7;
   private static final int VALUE = 8;
 
+  private static final long LARGEST_ITEM_BYTES = 4 << 20;
+
   /** A group's values may take as much memory as the largest single item does. */
-  private static final long GROUP_BYTES = 4 << 20;
+  private static final long GROUP_BYTES = LARGEST_ITEM_BYTES;
+
+  private static final String COLUMNS_BEFORE_VALUE =
+      "is_fence, ordinal, revision, state, has_spaces, transaction_id, write_id";
 
   /** Follows a comparison with the known write ID. Measuring a value does not read it. */
   private static final String VALUE_UNLESS_LARGE =
@@ -173,6 +180,21 @@ final class EntryQuery {
 
   /** Appends the statement, for a caller that sends it with others and then calls {@link #read}. */
   Sql appendTo(Sql sql) {
+    if (omitsLargeValues() || keys.size() * LARGEST_ITEM_BYTES <= ResultLimit.MAX_BYTES) {
+      return appendUnion(sql);
+    }
+    // The driver receives the result as a whole, so the database must apply the limit.
+    sql.append("SELECT " + COLUMNS_BEFORE_VALUE + ",")
+        .append(" CASE WHEN sum(octet_length(value)) OVER () <= ?::bigint THEN value END FROM (")
+        .bind(ResultLimit.MAX_BYTES);
+    return appendUnion(sql).append(") found (" + COLUMNS_BEFORE_VALUE + ", value)");
+  }
+
+  private boolean omitsLargeValues() {
+    return maxValueBytes < Integer.MAX_VALUE;
+  }
+
+  private Sql appendUnion(Sql sql) {
     for (int ordinal = 0; ordinal < tables.size(); ordinal++) {
       appendFence(sql.append(ordinal == 0 ? "" : " UNION ALL "), ordinal);
     }
@@ -257,6 +279,9 @@ final class EntryQuery {
     int ordinal = row.getInt(ORDINAL);
     WriteId writeId = WriteId.of(row.getBytes(WRITE_ID));
     byte[] value = row.getBytes(VALUE);
+    if (value == null && !omitsLargeValues()) {
+      throw ResultLimit.exceeded();
+    }
     entries.set(
         ordinal,
         new Entry(keys.get(ordinal), writeId, value == null ? Bytes.EMPTY : Bytes.wrap(value)));

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Adapts the PostgreSQL backend to the TCK, using new databases on the {@link TestServer}. */
-final class PostgresUnderTest implements BackendUnderTest {
+public final class PostgresUnderTest implements BackendUnderTest {
   /** In the shared layout, opening a snapshot locks no row and blocks no other operation. */
   private static final SnapshotBehavior SHARED =
       SnapshotBehavior.builder().withHooks().keyOrdered().build();
@@ -61,7 +61,7 @@ final class PostgresUnderTest implements BackendUnderTest {
     databases().forEach(name -> TestServer.execute(name, "CREATE PUBLICATION p FOR ALL TABLES"));
   }
 
-  static PostgresUnderTest shared() throws IOException {
+  public static PostgresUnderTest shared() throws IOException {
     return new PostgresUnderTest(Files.createTempDirectory("stillpoint-tck"), null);
   }
 

@@ -13,6 +13,7 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
+import io.stillpoint.support.concurrent.ResultLimit;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -108,6 +109,9 @@ final class CommitBatch implements Database.Operation<CommitOutcome> {
         PointReads.readEntry(
             connection, catalog.require(change.table()), change.space(), change.key());
     bytesRead += entry == null ? 0 : entry.value().length();
+    if (bytesRead > ResultLimit.MAX_BYTES) {
+      throw ResultLimit.exceeded();
+    }
     return entry;
   }
 

@@ -10,6 +10,7 @@ import io.stillpoint.api.storage.TableState;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.support.concurrent.Lookups;
+import io.stillpoint.support.concurrent.ResultLimit;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -102,9 +103,12 @@ final class PointReads {
         tables,
         () -> {
           List<Entry> entries = new ArrayList<>(keys.size());
+          ResultLimit limit = new ResultLimit();
           for (ReadKey key : keys) {
             TableRow row = Lookups.require(rows, key.table());
-            entries.add(readEntry(connection, row, key.space(), key.key()));
+            Entry entry = readEntry(connection, row, key.space(), key.key());
+            limit.add(entry == null ? 0 : entry.value().length());
+            entries.add(entry);
           }
           return entries;
         });

@@ -205,6 +205,9 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
       return new CommitOutcome.Unknown(unknown.reason());
     }
     Exception cause = ((WriteOutcome.Failed<CommitOutcome>) written).cause();
+    if (cause instanceof LimitExceededException tooLarge) {
+      throw tooLarge;
+    }
     throw new InternalException(
         "Instance '" + instance + "': a batch failed: " + cause.getMessage(), cause);
   }
