@@ -33,14 +33,29 @@ record DeclarationRestore(
     Optional<Jobs> jobs,
     List<String> choices) {
   private static final String ALL = "all";
-  private static final String NOT_CHOSEN = "It needs --declare.";
-  private static final String LOST_JAR =
-      "Its jar was in the lost database. Run backend:install with your copy. Without one, leave out its instances, whose tables are then restored to another backend.";
+
+  /** Why a step has nothing to restore. */
+  enum Reason {
+    NOT_CHOSEN("It needs --declare."),
+    LOST_JAR(
+        "Its jar was in the lost database. Run backend:install with your copy. Without one, leave out its instances, whose tables are then restored to another backend."),
+    ADDED("What this server lacked was added."),
+    KEPT("This server already had it, and keeps its own values."),
+    TABLE_SKIPPED("Its table is not restored."),
+    DELETED("It was deleted here."),
+    NAME_TAKEN("Another one has its name here.");
+
+    final String text;
+
+    Reason(String text) {
+      this.text = text;
+    }
+  }
 
   /** The plan for one declaration, trigger, role or issuer. */
-  record Step(String subject, Action action, String details, Optional<String> note) {
+  record Step(String subject, Action action, String details, Optional<Reason> reason) {
     boolean needsChoice() {
-      return note.equals(Optional.of(NOT_CHOSEN));
+      return reason.equals(Optional.of(Reason.NOT_CHOSEN));
     }
   }
 
@@ -75,23 +90,15 @@ record DeclarationRestore(
   }
 
   private static Step justAdded(Declaration saved) {
-    return new Step(
-        saved.key(),
-        Action.RESTORED,
-        saved.details(),
-        Optional.of("What this server lacked was added."));
+    return new Step(saved.key(), Action.RESTORED, saved.details(), Optional.of(Reason.ADDED));
   }
 
   private Step step(Declaration saved) {
     Optional<Declaration> missing = shared().missingPart(saved);
     if (missing.isEmpty()) {
-      return new Step(
-          saved.key(),
-          Action.RESTORED,
-          saved.details(),
-          Optional.of("This server already had it, and keeps its own values."));
+      return new Step(saved.key(), Action.RESTORED, saved.details(), Optional.of(Reason.KEPT));
     } else if (saved instanceof Declaration.Plugin) {
-      return new Step(saved.key(), Action.SKIP, saved.details(), Optional.of(LOST_JAR));
+      return new Step(saved.key(), Action.SKIP, saved.details(), Optional.of(Reason.LOST_JAR));
     }
     return ifChosen(saved.key(), missing.get().details());
   }
@@ -105,7 +112,7 @@ record DeclarationRestore(
       return new Step(subject, Action.RESTORED, details, Optional.empty());
     } else if (!recoversTable(plan, saved)) {
       // Another table may have the name, and its items are not meant for this function.
-      return new Step(subject, Action.SKIP, details, Optional.of("Its table is not restored."));
+      return new Step(subject, Action.SKIP, details, Optional.of(Reason.TABLE_SKIPPED));
     }
     return ifChosen(subject, details);
   }
@@ -118,9 +125,8 @@ record DeclarationRestore(
     String details = saved.details();
     return switch (require(roles).standingOf(id, saved)) {
       case PRESENT -> new Step(subject, Action.RESTORED, details, Optional.empty());
-      case DELETED -> new Step(subject, Action.SKIP, details, Optional.of("It was deleted here."));
-      case NAME_TAKEN ->
-          new Step(subject, Action.SKIP, details, Optional.of("Another one has its name here."));
+      case DELETED -> new Step(subject, Action.SKIP, details, Optional.of(Reason.DELETED));
+      case NAME_TAKEN -> new Step(subject, Action.SKIP, details, Optional.of(Reason.NAME_TAKEN));
       case MISSING ->
           saved instanceof RoleDefinition
               ? new Step(subject, Action.RESTORE, details, Optional.empty())
@@ -139,7 +145,7 @@ record DeclarationRestore(
   private Step ifChosen(String subject, String details) {
     return choices.contains(ALL) || choices.contains(subject)
         ? new Step(subject, Action.RESTORE, details, Optional.empty())
-        : new Step(subject, Action.SKIP, details, Optional.of(NOT_CHOSEN));
+        : new Step(subject, Action.SKIP, details, Optional.of(Reason.NOT_CHOSEN));
   }
 
   /** Returns what {@link #restoreConfiguration} would restore. */

@@ -288,7 +288,7 @@ final class RestoreAll {
               + ": "
               + Formats.words(step.action().name())
               + "."
-              + step.note().map(" "::concat).orElse(""));
+              + step.reason().map(reason -> " " + reason.text).orElse(""));
       lines.add("  " + step.details());
     }
     return Formats.printable(lines.toString());

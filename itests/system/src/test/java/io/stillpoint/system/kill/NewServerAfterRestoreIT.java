@@ -48,7 +48,7 @@ class NewServerAfterRestoreIT {
               .get("accessKeyId")
               .asText();
       first.stop();
-      copy(database, dump);
+      TestServer.copyDatabase(database, dump);
       Files.copy(
           folder.resolve("first/data/state.json"),
           Files.createDirectories(folder.resolve("outdated/data")).resolve("state.json"));
@@ -69,7 +69,7 @@ class NewServerAfterRestoreIT {
   @ParameterizedTest
   @ValueSource(strings = {"new", "outdated"})
   void neverAcceptsRevokedKey(String dataFolder) throws Exception {
-    copy(dump, database);
+    TestServer.copyDatabase(dump, database);
     Path data = folder.resolve(dataFolder);
     configure(data, "masterKey=file:" + folder.resolve("first/keys/master.key"));
     try (ServerProcess server = ServerProcess.unstarted(data)) {
@@ -124,10 +124,5 @@ class NewServerAfterRestoreIT {
       Files.write(etc.resolve(file.getKey()), file.getValue());
     }
     Files.write(etc.resolve("stillpoint.cfg"), List.of("home=pg", setting));
-  }
-
-  private static void copy(String from, String to) throws Exception {
-    TestServer.dropDatabase(to);
-    TestServer.execute("postgres", "CREATE DATABASE " + to + " TEMPLATE " + from);
   }
 }

@@ -42,7 +42,7 @@ class SwapAfterDumpIT {
           "instance:add other --backend postgres user=postgres sslMode=disable port=%d database=%s"
               .formatted(TestServer.port(), other));
       first.stop();
-      copy(home, dump);
+      TestServer.copyDatabase(home, dump);
       first.start();
       first.command("swap:start", CountingLoad.TABLE, "--to", "other");
       first.command("swap:status", CountingLoad.TABLE, "--wait");
@@ -65,7 +65,7 @@ class SwapAfterDumpIT {
   @ParameterizedTest
   @ValueSource(strings = {"new", "first"})
   void neverServesOutdatedCopy(String dataFolder) throws Exception {
-    copy(dump, home);
+    TestServer.copyDatabase(dump, home);
     try (ServerProcess server = ServerProcess.unstarted(folder.resolve(dataFolder))) {
       FutureTask<String> verdict = new FutureTask<>(() -> awaitVerdict(server));
       new Thread(verdict).start();
@@ -104,10 +104,5 @@ class SwapAfterDumpIT {
           }
         });
     return body.get();
-  }
-
-  private static void copy(String from, String to) throws Exception {
-    TestServer.dropDatabase(to);
-    TestServer.execute("postgres", "CREATE DATABASE " + to + " TEMPLATE " + from);
   }
 }

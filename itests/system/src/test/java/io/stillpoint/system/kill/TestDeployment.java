@@ -141,8 +141,7 @@ final class TestDeployment implements AutoCloseable {
     for (ServerProcess server : servers) {
       server.stop();
     }
-    TestServer.dropDatabase(to);
-    TestServer.execute("postgres", "CREATE DATABASE " + to + " TEMPLATE " + from);
+    TestServer.copyDatabase(from, to);
   }
 
   private void startServers() throws Exception {

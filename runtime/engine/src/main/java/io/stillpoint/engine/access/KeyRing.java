@@ -137,9 +137,9 @@ public final class KeyRing {
     return records.knowsWithdrawals();
   }
 
-  /** Returns whether this server is new, and its first catch-up is under way. Does not block. */
+  /** See {@link DeploymentStore#isJoining}. */
   public boolean isJoining() {
-    return !records.hasJoined() && records.refusal().isEmpty();
+    return records.isJoining();
   }
 
   /** Returns whether the server was started with {@code --no-auth}. */

@@ -401,7 +401,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
       log.add(
           new ResultLog.Entry(
               behind, "This server has not been able to read what the deployment declares."));
-    } else if (!store.hasJoined() && store.refusal().isEmpty()) {
+    } else if (store.isJoining()) {
       log.add(
           new ResultLog.Entry(
               Result.Status.CRITICAL, "This new server is catching up with the deployment."));

@@ -61,9 +61,23 @@ public final class DeploymentStore {
   private volatile Revision known;
   private volatile Optional<Refusal> refusal = Optional.empty();
   private volatile Optional<Bytes> secret = Optional.empty();
-  private volatile boolean reachable = true;
-  private volatile boolean hasRead;
-  private volatile boolean joinedInThisRun;
+  private volatile LastRead lastRead = LastRead.NONE;
+  private volatile Phase phase;
+
+  private enum LastRead {
+    NONE,
+    SUCCEEDED,
+    FAILED
+  }
+
+  /** How far this server has come since it started. */
+  private enum Phase {
+    /** The server has never caught up with its deployment. */
+    NEW,
+    /** The server caught up in an earlier run, and may have missed changes since. */
+    RESTARTED,
+    CAUGHT_UP
+  }
 
   @Activate
   public DeploymentStore(
@@ -80,6 +94,7 @@ public final class DeploymentStore {
     copy = state.section("record", DeploymentFormat.COPY, LocalCopy.EMPTY);
     known = copy.get().effective();
     joined = state.text("joined");
+    phase = joined.get().isPresent() ? Phase.RESTARTED : Phase.NEW;
     signatures.register(RecordRows.KIND, () -> rows.read().sensitive().stream().toList());
   }
 
@@ -93,7 +108,12 @@ public final class DeploymentStore {
    * Does not block.
    */
   public boolean hasJoined() {
-    return joined.get().isPresent();
+    return phase != Phase.NEW;
+  }
+
+  /** Returns whether this server is new, and its first catch-up is under way. Does not block. */
+  public boolean isJoining() {
+    return phase == Phase.NEW && refusal.isEmpty();
   }
 
   /**
@@ -102,7 +122,7 @@ public final class DeploymentStore {
    * signature and run no trigger. Does not block.
    */
   public boolean knowsWithdrawals() {
-    return joinedInThisRun;
+    return phase == Phase.CAUGHT_UP;
   }
 
   /**
@@ -110,7 +130,11 @@ public final class DeploymentStore {
    * copy, so that operators can see what is wrong.
    */
   public boolean mayAcceptOperators() {
-    return joinedInThisRun || (hasJoined() && !(hasRead && reachable));
+    return switch (phase) {
+      case NEW -> false;
+      case RESTARTED -> lastRead != LastRead.SUCCEEDED;
+      case CAUGHT_UP -> true;
+    };
   }
 
   /** Returns the ID of the deployment that the local copy belongs to. Does not block. */
@@ -121,7 +145,7 @@ public final class DeploymentStore {
   /** Notes that this run's first catch-up is complete. */
   public void markJoined() {
     joined.setWithoutSync(Optional.of(servers.id()));
-    joinedInThisRun = true;
+    phase = Phase.CAUGHT_UP;
   }
 
   /** Returns every withdrawal that this server has heard of. Does not block. */
@@ -156,7 +180,7 @@ public final class DeploymentStore {
 
   /** Returns whether the last attempt to read the record succeeded. Does not block. */
   public boolean isReachable() {
-    return reachable;
+    return lastRead != LastRead.FAILED;
   }
 
   /**
@@ -178,10 +202,9 @@ public final class DeploymentStore {
   public synchronized void refresh() {
     try {
       shareWithdrawals(catchUp());
-      hasRead = true;
-      reachable = true;
+      lastRead = LastRead.SUCCEEDED;
     } catch (StorageException | ServiceException e) {
-      reachable = false;
+      lastRead = LastRead.FAILED;
       throw e;
     }
   }
