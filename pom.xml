@@ -811,6 +811,8 @@ engine.range: [0.1,1)
 -noimportjava: true
 -noextraheaders: true
 -snapshot: SNAPSHOT
+# A rebuild replaces the embedded jars that the previous build has left in target/classes.
+-fixupmessages.rebuild: "Duplicate overwritten: OSGI-INF/lib/";is:=ignore
 ]]></bnd>
           </configuration>
           <executions>
