@@ -105,6 +105,7 @@ public final class RegistryCache {
       // Before the registry, because a creation registers its table and then completes its intent.
       List<TableRegistration> unfinished = foundUnfinished(Deadline.after(timeout));
       List<TableRegistration> rows = registry.listAllByPage(timeout);
+      locator.rememberCutovers(rows);
       Listing next = Listing.of(rows, start);
       unfinished.stream()
           .filter(row -> !next.ids().contains(row.table()))

@@ -16,6 +16,9 @@ import io.stillpoint.format.table.TableLineage;
 import io.stillpoint.format.table.TableSwap.Role;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Retry;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -31,6 +34,9 @@ public final class TableLocator {
   private final BackendDirectory backends;
   private final Metadata metadata;
   private final NameRegistry registry;
+
+  /** For each table that has moved, the listed registration with the highest cutover number. */
+  private volatile Map<TableId, TableRegistration> latestCutovers = Map.of();
 
   public TableLocator(BackendDirectory backends, Metadata metadata, NameRegistry registry) {
     this.backends = backends;
@@ -62,7 +68,12 @@ public final class TableLocator {
    * @throws NeedsRecoveryException if no copy may serve the table
    */
   public Optional<LocatedTable> locate(TableRegistration row, Deadline deadline) {
+    // Read first, so that a cutover during this call cannot make the copy look outdated.
+    TableRegistration latest = latestCutovers.getOrDefault(row.table(), row);
     Optional<LocatedTable> found = follow(row, deadline);
+    if (found.isPresent() && hasNewerCopy(found.get(), latest, deadline)) {
+      throw new NeedsRecoveryException(row);
+    }
     if (found.isPresent() || new TableIntents(metadata).isActive(row.table(), deadline)) {
       return found;
     }
@@ -72,6 +83,34 @@ public final class TableLocator {
       throw new NeedsRecoveryException(row);
     }
     return current.flatMap(changed -> locate(changed, deadline));
+  }
+
+  /**
+   * Remembers the cutovers in a listing of the whole registry. If a restore undoes one in both the
+   * registry and the source, {@link #locate} can then refuse the source at once. Does not block.
+   */
+  synchronized void rememberCutovers(List<TableRegistration> listing) {
+    Map<TableId, TableRegistration> next = new HashMap<>();
+    for (TableRegistration row : listing) {
+      TableRegistration known = latestCutovers.getOrDefault(row.table(), row);
+      TableRegistration latest = known.cutoverNumber() > row.cutoverNumber() ? known : row;
+      if (latest.cutoverNumber() > 0) {
+        next.put(row.table(), latest);
+      }
+    }
+    latestCutovers = next;
+  }
+
+  /**
+   * Asks the cutover's target, which may have been restored too. An unreachable target does not
+   * count, because {@code recover} would have no finding with which to end the refusal.
+   */
+  private boolean hasNewerCopy(LocatedTable copy, TableRegistration latest, Deadline deadline) {
+    return latest.cutoverNumber() > copy.cutoverNumber()
+        && backends.isServing(latest.instance())
+        && describe(latest.instance(), latest.table(), deadline)
+            .filter(other -> other.isLive() && other.cutoverNumber() > copy.cutoverNumber())
+            .isPresent();
   }
 
   /** Follows a cached route without the metadata store. Returns empty if the route is outdated. */

@@ -20,9 +20,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Revalidates cached routes and compares the instances with the name registry in the background.
  *
- * <p>A request detects most restores itself. It cannot detect that the registry and the registered
- * copy were both restored to before a cutover. The monitor then finds the newer copy and raises the
- * registered cutover number, which makes the table fail closed on every server. Thread-safe.
+ * <p>A request detects most restores itself. Unless its server saw the cutover, it cannot detect
+ * that the registry and the registered copy were both restored to before a cutover. The monitor
+ * then finds the newer copy and raises the registered cutover number, which makes the table fail
+ * closed on every server. Thread-safe.
  */
 public final class RestoreMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreMonitor.class);

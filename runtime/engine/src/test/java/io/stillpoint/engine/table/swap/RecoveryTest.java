@@ -81,6 +81,33 @@ class RecoveryTest {
   }
 
   @Test
+  void refusesOutdatedCopyBeforeTheMonitorHasCompared() {
+    cluster.backUp("left");
+    cluster.backUp("local");
+    cutOver();
+    server.context.tables().revalidateAll();
+    cluster.restore("left");
+    cluster.restore("local");
+
+    server.context.tables().revalidateAll();
+
+    assertFailsClosed();
+  }
+
+  @Test
+  void servesTableIfAllDatabasesAreRestoredToBeforeItsSwap() {
+    List<String> databases = List.of("right", "left", "local");
+    databases.forEach(cluster::backUp);
+    cutOver();
+    server.context.tables().revalidateAll();
+    databases.forEach(cluster::restore);
+
+    server.context.tables().revalidateAll();
+
+    assertTrue(server.get(TABLE, 0).contains("before"));
+  }
+
+  @Test
   void idleServerDoesNotUseSourceRestoredAfterFinish() {
     server.setProperty("local", BackendProperties.UPDATE_MODE, "OVERLAPPING");
     // Without background work, only the age of its route protects the second server.
