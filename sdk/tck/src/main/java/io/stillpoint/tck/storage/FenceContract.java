@@ -59,6 +59,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("DDB-5")
 public abstract class FenceContract extends ContractTest {
   private static final int WRITERS = 8;
+
+  /** A gap in one kind of read shows only if a reader of that kind is preempted in it. */
+  private static final int READERS = 4 * Read.values().length;
+
   private static final EntryKey MARKER = key("marker", "");
 
   /** The ways to write an entry. */
@@ -169,7 +173,7 @@ public abstract class FenceContract extends ContractTest {
   @Tag(Contracts.FULL)
   void showsStaleReaderNothingNewer() throws Exception {
     put(table.at(), MARKER, "" + table.revision());
-    try (Observers readers = new Observers(work(), WRITERS, Pauses.PREEMPTED, this::readMarker)) {
+    try (Observers readers = new Observers(work(), READERS, Pauses.PREEMPTED, this::readMarker)) {
       repeat(
           1000,
           round ->
