@@ -69,7 +69,10 @@
     <!-- Without C2 the code cache defaults to 48 MB, which tests that reload the engine exhaust. -->
     <!-- Bytecode is still verified in the servers that tests start as processes. -->
     <short.lived.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</short.lived.jvm>
-    <argLine>${short.lived.jvm}</argLine>
+    <!-- Options that only newer JDKs need. The last profiles below set them. -->
+    <common.pool.jvm/>
+    <native.access.jvm/>
+    <argLine>${short.lived.jvm} ${common.pool.jvm} ${native.access.jvm}</argLine>
     <!-- Modules whose unit tests take only seconds use one JVM, because each must warm up. -->
     <unit.test.forks>4</unit.test.forks>
     <integration.test.forks>3</integration.test.forks>
@@ -1368,7 +1371,17 @@ engine.range: [0.1,1)
         <jdk>[18,)</jdk>
       </activation>
       <properties>
-        <argLine>${short.lived.jvm} -Djava.util.concurrent.ForkJoinPool.common.parallelism=32</argLine>
+        <common.pool.jvm>-Djava.util.concurrent.ForkJoinPool.common.parallelism=32</common.pool.jvm>
+      </properties>
+    </profile>
+    <!-- Like bin/stillpoint: drivers load native libraries, and Felix and Netty use Unsafe. -->
+    <profile>
+      <id>native-access</id>
+      <activation>
+        <jdk>[24,)</jdk>
+      </activation>
+      <properties>
+        <native.access.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</native.access.jvm>
       </properties>
     </profile>
   </profiles>
