@@ -266,7 +266,9 @@ public final class ServerProcess implements AutoCloseable {
    */
   public String command(String... words) throws IOException, InterruptedException {
     String result = shell(words);
-    assertTrue(result.startsWith("0\n"), () -> String.join(" ", words) + ": " + result);
+    assertTrue(
+        result.startsWith("0\n"),
+        () -> String.join(" ", words) + ": " + result + "The server printed:\n" + output());
     return result.substring(2);
   }
 

@@ -340,8 +340,9 @@ public final class ControlPlane implements AutoCloseable {
         schedulePass(RETRY_DELAY);
       }
     } catch (ServiceException e) {
-      // The home instance is unavailable. Its return triggers another pass.
+      // The metadata store may only be busy, and then no change of an instance triggers a pass.
       LOG.debug("Cannot admit instance '{}' yet: {}", instance, e.getMessage());
+      schedulePass(RETRY_DELAY);
     } catch (StorageException e) {
       LOG.warn("Cannot admit instance '{}' yet: {}", instance, e.getMessage());
       schedulePass(RETRY_DELAY);
