@@ -226,7 +226,8 @@ final class PostgresBatchMutants {
             .edit(
                 "database/SqlErrors.java",
                 "return isConnectionLost(e)\n        || state(e).isEmpty()",
-                "return state(e).isEmpty()"),
+                "return state(e).isEmpty()")
+            .edit("database/SqlErrors.java", "|| endedSession(e)", ""),
         Mutant.ofPostgres(
                 "check ignores its owner's lock",
                 OWNERS + "checkOfDeletionNoteSeesOwnersWrite",

@@ -38,7 +38,7 @@ final class ArchiveMutants {
                 "acknowledges a write that has outlasted its notice",
                 IDLE + "archivesWriteOfServerThatWasPausedUntilItsNoticeHadGone",
                 "OPS-18/restored")
-            .edit("catalog/WriteNotices.java", "isCovered(Duration.ZERO)", "!tables.isEmpty()"),
+            .edit("catalog/WriteNotices.java", "isCovered(Duration.ZERO)", "!notices.isEmpty()"),
         Mutant.ofEngine(
                 "keeps items that were copied before a failover",
                 ARCHIVE + "omitsWriteThatIsLostInFailoverThatFailsNoCall",
