@@ -39,6 +39,7 @@ import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.engine.table.lifecycle.StepListeners;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.engine.testing.TestClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,6 +62,10 @@ final class BackupServer implements AutoCloseable {
 
   /** The number of large items that fill three data files. */
   static final int LARGE_ITEMS = 30;
+
+  private static final Duration LEASE = Duration.ofMinutes(1);
+  private static final Map<String, String> SETTINGS =
+      Map.of("gzipLevel", "0", "bucket.files.location", "files");
 
   static final String SCHEMA =
       "'BillingMode':'PAY_PER_REQUEST','AttributeDefinitions':[{'AttributeName':'k','AttributeType':'N'},{'AttributeName':'g','AttributeType':'S'}],'KeySchema':[{'AttributeName':'k','KeyType':'HASH'}],"
@@ -93,21 +98,35 @@ final class BackupServer implements AutoCloseable {
   private final EngineService requests;
 
   BackupServer(Path folder, TestBackend backend) {
-    this(folder, backend, Duration.ofMinutes(1));
+    this(folder, backend, LEASE);
   }
 
   BackupServer(Path folder, TestBackend backend, Duration lease) {
+    this(folder, backend, lease, new TestClock(), SETTINGS);
+  }
+
+  /** The server may resume a job at once, so it needs its time and settings from the start. */
+  BackupServer(
+      Path folder, TestBackend backend, TestClock clock, Map<String, String> storeSettings) {
+    this(folder, backend, LEASE, clock, storeSettings);
+  }
+
+  private BackupServer(
+      Path folder,
+      TestBackend backend,
+      Duration lease,
+      TestClock clock,
+      Map<String, String> storeSettings) {
     this.folder = folder;
     this.backend = backend;
-    engine = TestEngine.on(backend);
+    engine = TestEngine.startingAt(clock, backend);
     directory = new SnapshotDirectory(engine.backends);
     directory.addSnapshots(backend.snapshots(), TestEngine.properties("local"));
     source =
         new SnapshotSource(engine.backends, engine.deployment.metadata, engine.registry, directory);
     snapshots = new SnapshotAdmin(engine.backends, source, directory, engine.jobs);
     SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
-    BackupStores stores =
-        BackupStores.of(folder, Map.of("gzipLevel", "0", "bucket.files.location", "files"), null);
+    BackupStores stores = BackupStores.of(folder, storeSettings, null);
     keys = TestKeys.ring(engine.deployment, folder.resolve("keys"));
     signatures = TestKeys.signatures(engine.deployment, keys);
     context =

@@ -9,6 +9,7 @@ import io.stillpoint.backup.admin.DisasterRecovery.Request;
 import io.stillpoint.engine.access.Grant;
 import io.stillpoint.engine.request.Role;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import java.nio.file.Path;
@@ -47,10 +48,11 @@ abstract class DeploymentsFixture {
   }
 
   BackupServer start(String name, TestBackend backend) {
-    BackupServer server = new BackupServer(folder.resolve(name), backend);
-    server.engine.clock.advance(skipped);
+    TestClock clock = new TestClock();
+    clock.advance(skipped);
     settings.put("store", folder.resolve("store").toString());
-    server.context.stores().configure(settings);
+    BackupServer server =
+        new BackupServer(folder.resolve(name), backend, clock, Map.copyOf(settings));
     running.put(server, backend);
     return server;
   }

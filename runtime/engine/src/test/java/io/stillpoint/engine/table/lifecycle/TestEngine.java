@@ -47,12 +47,12 @@ public final class TestEngine implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  public final TestClock clock = new TestClock();
-  public final BackendDirectory backends = new BackendDirectory(false, clock);
-  public final TestDeployment deployment = TestDeployment.on(backends, () -> "local");
-  public final NameRegistry registry = deployment.registry;
-  public final TableDirectory tables = new TableDirectory(backends, deployment.metadata, registry);
-  public final JobMonitor jobs = new JobMonitor(backends, deployment.metadata);
+  public final TestClock clock;
+  public final BackendDirectory backends;
+  public final TestDeployment deployment;
+  public final NameRegistry registry;
+  public final TableDirectory tables;
+  public final JobMonitor jobs;
   public final ControlPlane control;
   public final TableOperations operations;
   public final FeatureHost host;
@@ -66,16 +66,22 @@ public final class TestEngine implements AutoCloseable {
 
   /** Creates an engine with the given job lease. */
   public TestEngine(Consumer<TableLifecycle.Step> onStep, Duration lease) {
-    this(onStep, lease, IntentTakeoverPolicy.DEFAULT_DELAY, false);
+    this(new TestClock(), onStep, lease, IntentTakeoverPolicy.DEFAULT_DELAY, false);
   }
 
   private TestEngine(
+      TestClock clock,
       Consumer<TableLifecycle.Step> onStep,
       Duration lease,
       Duration takeoverDelay,
       boolean shared) {
+    this.clock = clock;
     this.shared = shared;
-
+    backends = new BackendDirectory(false, clock);
+    deployment = TestDeployment.on(backends, () -> "local");
+    registry = deployment.registry;
+    tables = new TableDirectory(backends, deployment.metadata, registry);
+    jobs = new JobMonitor(backends, deployment.metadata);
     control =
         new ControlPlane(
             backends,
@@ -120,6 +126,14 @@ public final class TestEngine implements AutoCloseable {
     return on(backend, step -> {});
   }
 
+  /** Starts an engine at the time that the given clock shows. */
+  public static TestEngine startingAt(TestClock clock, TestBackend backend) {
+    TestEngine engine =
+        new TestEngine(clock, step -> {}, BackfillJobs.LEASE, TAKEOVER_DELAY, false);
+    engine.serve(backend.storage(), backend.coordination());
+    return engine;
+  }
+
   public static TestEngine on(TestBackend backend, Consumer<TableLifecycle.Step> onStep) {
     return on(backend.storage(), backend.coordination(), onStep);
   }
@@ -141,7 +155,8 @@ public final class TestEngine implements AutoCloseable {
       CoordinationStore coordination,
       Consumer<TableLifecycle.Step> onStep,
       Duration takeoverDelay) {
-    TestEngine engine = new TestEngine(onStep, BackfillJobs.LEASE, takeoverDelay, true);
+    TestEngine engine =
+        new TestEngine(new TestClock(), onStep, BackfillJobs.LEASE, takeoverDelay, true);
     engine.serve(storage, coordination);
     return engine;
   }
