@@ -318,7 +318,10 @@ public final class ControlPlane implements AutoCloseable {
   private void serveAdmissionRequests(String instance) {
     Integer served = admissionRequests.get(instance);
     try {
-      admit(instance);
+      // The metadata store may only be busy, and then no change of an instance triggers a pass.
+      if (!tryAdmit(instance)) {
+        schedulePass(RETRY_DELAY);
+      }
     } finally {
       boolean requestedMeanwhile = !admissionRequests.remove(instance, served);
       if (requestedMeanwhile) {
@@ -327,29 +330,28 @@ public final class ControlPlane implements AutoCloseable {
     }
   }
 
-  /** Admits an instance if its database is the expected one, and otherwise tries again soon. */
-  private void admit(String instance) {
+  /**
+   * Admits an instance if its database is the expected one. Returns false if the instance still
+   * awaits admission.
+   */
+  private boolean tryAdmit(String instance) {
     try (Lease<StorageEngine> lease = backends.admission().lease(instance)) {
       if (lease == null) {
-        return;
+        return true;
       }
       verifier.admit(lease, TIMEOUT);
       if (backends.admission().isAdmitted(instance)) {
         workers.schedule(this::refreshIdentities, Duration.ZERO);
-      } else {
-        schedulePass(RETRY_DELAY);
+        return true;
       }
     } catch (ServiceException e) {
-      // The metadata store may only be busy, and then no change of an instance triggers a pass.
       LOG.debug("Cannot admit instance '{}' yet: {}", instance, e.getMessage());
-      schedulePass(RETRY_DELAY);
     } catch (StorageException e) {
       LOG.warn("Cannot admit instance '{}' yet: {}", instance, e.getMessage());
-      schedulePass(RETRY_DELAY);
     } catch (RuntimeException e) {
       LOG.error("Unexpected failure while admitting instance '{}'", instance, e);
-      schedulePass(RETRY_DELAY);
     }
+    return false;
   }
 
   /** Schedules the transitions and jobs that the tables of an instance call for. */
@@ -368,7 +370,7 @@ public final class ControlPlane implements AutoCloseable {
       Optional<Instant> nextAttempt = lifecycle.resume(Deadline.after(TIMEOUT));
       nextAttempt.ifPresent(due -> schedulePass(Duration.between(clock.instant(), due)));
     } catch (ServiceException e) {
-      // The home instance is unavailable. Its return triggers another pass.
+      // The home's return triggers another pass. If it was only busy, the next full pass retries.
       LOG.debug("Cannot resume unfinished table operations: {}", e.getMessage());
     } catch (StorageException e) {
       LOG.info("Cannot resume unfinished table operations; will retry: {}", e.getMessage());
