@@ -281,6 +281,26 @@ class DatabaseTest {
         "[DDB-12/unknown] the outcome of the commit is unknown");
   }
 
+  /** Unlike a terminated session, a broken network delivers no error from PostgreSQL. */
+  @Test
+  @Tag("DDB-12")
+  void reportsUnknownAfterLosingResponseToCommit() throws Exception {
+    try (FaultProxy proxy = new FaultProxy();
+        Database proxied = TestDatabases.open(TestAddresses.of(proxy.port(), name), 1)) {
+      String insert = "INSERT INTO numbers VALUES (7) RETURNING n";
+      proxy.arm(Bytes.utf8(insert).array(), 1, 1, FaultProxy.Fault.CUT_AFTER);
+
+      WriteOutcome<Integer> outcome =
+          proxied.submitOne(session -> queryInt(session, insert), defaultDeadline());
+
+      assertTrue(proxy.disarm(), "the response was lost");
+      assertInstanceOf(
+          WriteOutcome.Unknown.class,
+          outcome,
+          "[DDB-12/unknown] the outcome of the commit is unknown");
+    }
+  }
+
   /** PostgreSQL reports success for a statement that is canceled while waiting for a standby. */
   @Test
   @Tag("DDB-12")

@@ -221,13 +221,12 @@ final class PostgresBatchMutants {
             .edit("database/Database.java", "if (session.isRollbackOnly()) {", "if (false) {"),
         Mutant.ofPostgres(
                 "connection loss during commit is reported as not applied",
-                DATABASE + "reportsUnknownAfterConnectionLossInAutoCommit",
+                DATABASE + "reportsUnknownAfterLosingResponseToCommit",
                 "DDB-12/unknown")
             .edit(
                 "database/SqlErrors.java",
                 "return isConnectionLost(e)\n        || state(e).isEmpty()",
-                "return state(e).isEmpty()")
-            .edit("database/SqlErrors.java", "|| endedSession(e)", ""),
+                "return state(e).isEmpty()"),
         Mutant.ofPostgres(
                 "check ignores its owner's lock",
                 OWNERS + "checkOfDeletionNoteSeesOwnersWrite",
