@@ -21,6 +21,7 @@ import io.stillpoint.engine.access.TestKeys;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
+import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.Remedies;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -268,6 +270,7 @@ class StoreRollbackTest extends DeploymentsFixture {
         .apply();
   }
 
+  /** A running server reads the record every two seconds, also while it applies the saved one. */
   @Test
   void bringsSavedRecordBackBeforeTakeover() throws IOException {
     TestKeys.records(first.keys).update(record -> record.withTrigger("deleted", "{}"));
@@ -275,11 +278,15 @@ class StoreRollbackTest extends DeploymentsFixture {
     TestKeys.records(first.keys)
         .update(record -> record.withoutTriggers().withTrigger("current", "{}"));
     BackupServer next = replaceServerAndHome(dump);
+    DeploymentStore records = TestKeys.records(next.keys);
 
-    assertWaits(next);
+    CompletableFuture<Void> pass = CompletableFuture.runAsync(() -> assertWaits(next));
+    while (!pass.isDone()) {
+      records.refresh();
+    }
+    pass.join();
 
-    assertEquals(
-        Set.of("current"), TestKeys.records(next.keys).read().content().triggers().keySet());
+    assertEquals(Set.of("current"), records.read().content().triggers().keySet());
   }
 
   @Test

@@ -79,7 +79,9 @@ public final class SavedEvidence implements OutsideEvidence {
   }
 
   void learnFrom(SavedState saved) {
-    records.offerWithdrawals(saved.withdrawals());
+    // The record first. Any read turns new withdrawals into a revision, and one that is based on
+    // the restored record would diverge from the saved one.
     saved.record().ifPresent(records::offer);
+    records.offerWithdrawals(saved.withdrawals());
   }
 }
