@@ -159,19 +159,16 @@ class ShellIT {
           folder.resolve(open), PosixFilePermissions.fromString("rwxrwxrwx"));
     }
 
-    StillpointProcess other =
-        stillpoint.startAs(
-            List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"),
-            "exec",
-            "help",
-            "--data",
-            "d");
+    try {
+      StillpointProcess other = stillpoint.startAsNobody("exec", "help", "--data", "d");
 
-    assertEquals(1, other.awaitExit(), other::transcript);
-    Files.setPosixFilePermissions(
-        folder.resolve("d"), PosixFilePermissions.fromString("rwx------"));
-    assertEquals(
-        List.of("Permission denied: only the server's user and root can use the shell."),
-        other.err());
+      assertEquals(1, other.awaitExit(), other::transcript);
+      assertEquals(
+          List.of("Permission denied: only the server's user and root can use the shell."),
+          other.err());
+    } finally {
+      Files.setPosixFilePermissions(
+          folder.resolve("d"), PosixFilePermissions.fromString("rwx------"));
+    }
   }
 }

@@ -14,7 +14,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -197,17 +196,17 @@ class StartupFailureIT {
   @Test
   void rejectsUnwritableFolder() throws Exception {
     Path locked = Files.createDirectory(folder.resolve("locked"));
-    List<String> prefix = new ArrayList<>();
-    if ("root".equals(System.getProperty("user.name"))) {
-      prefix.addAll(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
-      // That user could not read the coverage agent.
+    boolean isRoot = "root".equals(System.getProperty("user.name"));
+    if (isRoot) {
+      // The user nobody could not read the coverage agent.
       stillpoint.environment("STILLPOINT_JAVA_OPTS", "");
       Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
     Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString("r-xr-xr-x"));
 
+    String[] args = {"--data", "locked/d"};
     assertStartFails(
-        stillpoint.startAs(prefix, "--data", "locked/d"),
+        isRoot ? stillpoint.startAsNobody(args) : stillpoint.start(args),
         6,
         "the data folder locked/d cannot be used: no permission to write locked/d.");
   }

@@ -1,5 +1,7 @@
 package io.stillpoint.launcher.testing;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,6 +151,18 @@ public final class Installation implements AutoCloseable {
     command.add(script.toString());
     command.addAll(List.of(args));
     return run(command);
+  }
+
+  /**
+   * Lets root start bin/stillpoint as the user nobody. Skips the test if that user cannot reach the
+   * script, as in a checkout under root's home.
+   */
+  public StillpointProcess startAsNobody(String... args) throws IOException, InterruptedException {
+    List<String> asNobody = List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups");
+    List<String> probe = new ArrayList<>(asNobody);
+    probe.addAll(List.of("test", "-r", script.toString()));
+    assumeTrue(run(probe).awaitExit() == 0, "other users cannot read " + script);
+    return startAs(asNobody, args);
   }
 
   /** Starts a server and waits until it serves. */
