@@ -95,9 +95,7 @@ final class Server {
         }
         framework.startDeferredConsole(progress);
         new WarmUpClient(framework.context()).run(invocation.warmUp(), progress);
-        if (framework.isStopping()) {
-          throw new LaunchException(ExitStatus.FAILED, "stopped before it was ready");
-        }
+        framework.requireNotStopping();
         progress.finish();
         new Drain(DrainTime.of(invocation), framework.context(), folder, terminal).install();
         terminal.info(

@@ -34,9 +34,7 @@ final class FrameworkMonitor implements SynchronousBundleListener {
       latest = new Start(event.getBundle(), Thread.currentThread());
     } else if (event.getType() == BundleEvent.STOPPING
         && event.getBundle().getBundleId() == Constants.SYSTEM_BUNDLE_ID) {
-      stopping.countDown();
-      // A stopping framework never reports that it reached its start level.
-      started.release();
+      markStopping();
     } else if (event.getType() == BundleEvent.UPDATED) {
       warnOfDependents(event.getBundle());
     }
@@ -72,6 +70,13 @@ final class FrameworkMonitor implements SynchronousBundleListener {
   /** Waits until that level is reached or shutdown begins. Returns false on timeout. */
   boolean awaitStart(long nanos) throws InterruptedException {
     return isStopping() || started.tryAcquire(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  /** Records that shutdown has begun. */
+  void markStopping() {
+    stopping.countDown();
+    // A stopping framework never reports that it reached its start level.
+    started.release();
   }
 
   boolean isStopping() {

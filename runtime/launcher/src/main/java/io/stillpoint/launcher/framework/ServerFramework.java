@@ -15,6 +15,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.apache.felix.framework.FrameworkFactory;
 import org.apache.felix.framework.util.FelixConstants;
 import org.osgi.framework.Bundle;
@@ -45,6 +48,13 @@ public final class ServerFramework {
   private final int startLevel;
   private final FrameworkMonitor monitor = new FrameworkMonitor();
   private final List<Bundle> started = new ArrayList<>();
+
+  /**
+   * Held until Felix is active. Felix ignores a stop before its initialization, and its start
+   * undoes a later one. Either way, it would go on writing to a data folder that has been closed.
+   */
+  private final Lock launch = new ReentrantLock();
+
   private volatile boolean startTimedOut;
 
   private ServerFramework(
@@ -141,14 +151,16 @@ public final class ServerFramework {
   }
 
   /**
-   * Installs all bundles and starts the shipped ones, returning early if shutdown begins. Their
-   * services may appear later; see {@link Readiness}.
+   * Installs all bundles and starts the shipped ones. Their services may appear later; see {@link
+   * Readiness}.
    *
    * @throws LaunchException if a bundle fails to install or start, the configuration cannot be
-   *     loaded, or the time limit passes
+   *     loaded, the time limit passes, or shutdown begins
    */
   public void start(StartupProgress progress) throws LaunchException, InterruptedException {
+    launch.lock();
     try {
+      requireNotStopping();
       framework.init();
       BundleContext context = framework.getBundleContext();
       context.addBundleListener(monitor);
@@ -158,11 +170,14 @@ public final class ServerFramework {
       startupSettings.requireUnambiguous(context);
       for (BundleFile file : bundles) {
         progress.waitingFor("the installation of " + file.jar().getFileName(), ExitStatus.FAILED);
+        requireNotStopping();
         install(context, file);
       }
       framework.start();
     } catch (BundleException e) {
       throw failed(oneLine(e));
+    } finally {
+      launch.unlock();
     }
     raiseStartLevel(startLevel, progress);
   }
@@ -196,10 +211,9 @@ public final class ServerFramework {
       monitor.logBlockedStart();
       throw e;
     }
-    if (!isStopping()) {
-      startupSettings.requireLoaded();
-      checkStarted(level);
-    }
+    requireNotStopping();
+    startupSettings.requireLoaded();
+    checkStarted(level);
   }
 
   /** Checks the bundle states directly, because error events arrive asynchronously. */
@@ -262,6 +276,17 @@ public final class ServerFramework {
   }
 
   /**
+   * Ends a start that shutdown has overtaken.
+   *
+   * @throws LaunchException if shutdown has begun
+   */
+  public void requireNotStopping() throws LaunchException {
+    if (isStopping()) {
+      throw failed("stopped before it was ready");
+    }
+  }
+
+  /**
    * Waits indefinitely for shutdown to begin, and then up to the timeout for it to finish.
    *
    * @return false on timeout
@@ -276,8 +301,10 @@ public final class ServerFramework {
   }
 
   /**
-   * Stops the bundles in descending start level order.
+   * Stops the bundles in descending start level order. A {@link #start} in progress, or a later
+   * one, fails.
    *
+   * @param timeout limits the wait for a bundle's installation, and then the wait for the bundles
    * @return whether all stopped within the timeout
    */
   public boolean stop(Duration timeout) {
@@ -285,8 +312,16 @@ public final class ServerFramework {
       // Shutdown would queue behind the blocked start.
       return false;
     }
+    monitor.markStopping();
     try {
-      framework.stop();
+      if (!launch.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+        return false;
+      }
+      try {
+        framework.stop();
+      } finally {
+        launch.unlock();
+      }
       return waitForStop(timeout);
     } catch (BundleException e) {
       LOG.error("Cannot stop the OSGi framework", e);

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.stillpoint.launcher.data.DataFolder;
+import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.launcher.testing.FakeBundle;
 import io.stillpoint.support.lifecycle.TemporaryFiles;
 import java.nio.file.Files;
@@ -60,6 +61,21 @@ class ServerFrameworkTest {
         "not ready after 10 s: waiting for the bundle blocking, which is still starting",
         late.getMessage());
     assertFalse(framework.stop(LONG), "stop must fail after a blocked start");
+  }
+
+  @Test
+  @Tag("DEV-4")
+  void writesNothingAfterStopThatPrecedesStart() throws Exception {
+    ServerFramework framework = with(Constants.BUNDLE_DESCRIPTION);
+    assertTrue(framework.stop(LONG));
+    TemporaryFiles.deleteAll(data.cache());
+
+    assertThrows(
+        LaunchException.class,
+        () -> framework.start(new StartupProgress(Optional.empty(), line -> {})));
+
+    assertFalse(Files.exists(data.cache()));
+    assertTrue(framework.awaitStop(LONG));
   }
 
   @Test
