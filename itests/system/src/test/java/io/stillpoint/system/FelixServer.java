@@ -97,15 +97,23 @@ public final class FelixServer implements AutoCloseable {
       container.start();
       BundleContext context = factory.framework.getBundleContext();
       URI endpoint = awaitEndpoint(context, home);
-      ServiceHandle authenticator =
-          ServiceHandle.of(context, "io.stillpoint.engine.dynamodb.auth.SignatureAuthenticator");
-      Waits.until(
-          "the server has caught up",
-          () -> authenticator.call("holdsUnsignedRequests").equals(false));
+      awaitCatchUp(context);
       return new FelixServer(container, context, endpoint);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** The launcher and the readiness probe wait for this too. Until then, backups get 503. */
+  private static void awaitCatchUp(BundleContext context) {
+    ServiceHandle deployment =
+        ServiceHandle.of(context, "io.stillpoint.engine.deployment.signed.DeploymentStore");
+    Waits.until("the server has joined", () -> deployment.call("isJoining").equals(false));
+    ServiceHandle authenticator =
+        ServiceHandle.of(context, "io.stillpoint.engine.dynamodb.auth.SignatureAuthenticator");
+    Waits.until(
+        "the server accepts unsigned requests",
+        () -> authenticator.call("holdsUnsignedRequests").equals(false));
   }
 
   private static Option options(Path data, Path etc, int port) throws IOException {
