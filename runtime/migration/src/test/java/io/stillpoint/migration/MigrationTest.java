@@ -172,8 +172,9 @@ class MigrationTest {
     }
 
     Server(TestBackend backend, Duration lease, Duration skipped, Path keyFolder) {
-      engine = TestEngine.on(backend);
-      engine.clock.advance(skipped);
+      TestClock start = new TestClock();
+      start.advance(skipped);
+      engine = TestEngine.startingAt(start, backend);
       clock = engine.clock;
       SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
       requests =
