@@ -222,10 +222,14 @@ class CommitFaultsTest extends TableFixture {
 
   @Test
   void groupsQueuedBatchesAndIsolatesTheirFailures() {
+    // Until a sharded table's chunks are known, its batches have the limit of cross-shard commits.
+    int inFlight = cluster() == null ? 4 : 2;
     CompletableFuture<Void> queued = new CompletableFuture<>();
     onCommand = command -> queued.join();
     var first =
-        IntStream.range(0, 4).mapToObj(i -> begin(storage, deadline(), insert("x" + i))).toList();
+        IntStream.range(0, inFlight)
+            .mapToObj(i -> begin(storage, deadline(), insert("x" + i)))
+            .toList();
     var winner = begin(storage, deadline(), insert("a"));
     var invalid =
         begin(
@@ -244,7 +248,7 @@ class CommitFaultsTest extends TableFixture {
         storage
             .diagnostics()
             .gauges()
-            .contains(new Gauge("write_transactions", 5, "Write transactions")));
+            .contains(new Gauge("write_transactions", inFlight + 1, "Write transactions")));
   }
 
   /**
