@@ -6,12 +6,13 @@ import io.stillpoint.api.error.TableInUseException;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A table's record in an instance's catalog.
  *
  * @param revision increases, by any amount, on each {@link StorageEngine#alter} and when deletion
- *     starts
+ *     starts. It should not repeat after a rollback of the database; {@link #altered} sees to that
  * @param spaces the numbers of the table's {@link Spaces}
  * @param document the table definition, which the backend stores without parsing
  */
@@ -51,7 +52,8 @@ public record StoredTable(
   }
 
   /**
-   * Returns the record that {@link StorageEngine#alter} should store.
+   * Returns the record that {@link StorageEngine#alter} should store. Its revision is derived from
+   * the system clock, so two calls can return different records.
    *
    * @throws TableInUseException if the table is DELETING
    * @throws StaleRevisionException if the table is not at the expected revision
@@ -61,7 +63,20 @@ public record StoredTable(
       throw new TableInUseException("table " + name + " is DELETING");
     }
     requireRevision(expectedRevision);
-    return new StoredTable(id, account, name, revision + 1, state, withFixed(spaces), document);
+    return new StoredTable(id, account, name, nextRevision(), state, withFixed(spaces), document);
+  }
+
+  /**
+   * Returns the time in epoch milliseconds. A counter would repeat itself after a rollback of the
+   * database, and the fence would then admit a server that has cached the undone definition.
+   *
+   * <p>If the clock is behind the revision, whole seconds are added, so that the milliseconds still
+   * tell two changes apart.
+   */
+  private long nextRevision() {
+    long now = System.currentTimeMillis();
+    long seconds = now > revision ? 0 : TimeUnit.MILLISECONDS.toSeconds(revision - now) + 1;
+    return now + TimeUnit.SECONDS.toMillis(seconds);
   }
 
   /**

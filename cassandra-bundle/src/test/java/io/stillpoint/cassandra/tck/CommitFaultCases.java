@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.TableInUseException;
@@ -302,7 +303,7 @@ abstract class CommitFaultCases extends ContractTest {
         CompletableFuture.supplyAsync(() -> alterOn(writer.storage()), threads);
     change.join().deliver();
     change.join().fail();
-    assertEquals(table.revision() + 1, alter.join().revision());
+    assertTrue(alter.join().revision() > table.revision());
   }
 
   @Test

@@ -24,8 +24,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.CreateGlobalSecondaryIndexAction;
 import software.amazon.awssdk.services.dynamodb.model.DescribeTableRequest;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
+import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndexUpdate;
+import software.amazon.awssdk.services.dynamodb.model.IndexStatus;
+import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 
 /**
  * Points servers at dumps and at wrong databases. Their home is on PostgreSQL, and their tables are
@@ -39,7 +44,7 @@ class TimelineIT {
   private final List<Runnable> cleanup =
       new ArrayList<>(List.of(() -> TestServer.dropDatabase(home)));
 
-  /** Creates and copies the databases of one backend. No server may be using them meanwhile. */
+  /** Creates and copies the databases of one backend. No server may be using a copy's source. */
   enum Backend {
     POSTGRES {
       @Override
@@ -136,6 +141,25 @@ class TimelineIT {
 
     void put(int from, int count) {
       IntStream.range(from, from + count).forEach(number -> orders.put(key("k" + number)));
+    }
+
+    /** Adds the only index, named after its key attribute, and waits until it is active. */
+    void addIndex(String attribute) {
+      CreateGlobalSecondaryIndexAction index =
+          CreateGlobalSecondaryIndexAction.builder()
+              .indexName(attribute)
+              .keySchema(TestTable.hash(attribute))
+              .projection(TestTable.KEYS_ONLY)
+              .build();
+      client.updateTable(
+          update ->
+              update
+                  .tableName("Orders")
+                  .attributeDefinitions(TestTable.attribute(attribute, ScalarAttributeType.S))
+                  .globalSecondaryIndexUpdates(
+                      GlobalSecondaryIndexUpdate.builder().create(index).build()));
+      orders.await(
+          table -> table.globalSecondaryIndexes().get(0).indexStatus() == IndexStatus.ACTIVE);
     }
 
     /** Returns a command's output, or its error. */
@@ -263,6 +287,34 @@ class TimelineIT {
           .waitUntilTableExists(
               DescribeTableRequest.builder().tableName("Restored").build(), Waits.fastPolling());
       assertEquals(15, new TestTable(server.client, "Restored").scan().size());
+    }
+  }
+
+  /** Both indexes take equally many changes, so counting them would repeat a revision. */
+  @Test
+  @Tag("DDB-5")
+  void rejectsCachedDefinitionThatRollbackHasUndone() {
+    String database = create(Backend.POSTGRES);
+    Map<String, List<String>> config = Backend.POSTGRES.config(database);
+    try (Server first = new Server("first", config).awaitExtra()) {
+      TestTable.withHashKey(first.client, "Orders");
+    }
+    String dump = dump(Backend.POSTGRES, database);
+    try (Server first = new Server("first", config).awaitExtra();
+        Server second = new Server("second", config).awaitExtra()) {
+      first.addIndex("undone");
+      second.put(0, 1);
+
+      Backend.POSTGRES.copy(dump, database);
+      Waits.until(
+          "both report the rollback", () -> first.warnsOfRollback() && second.warnsOfRollback());
+      first.awaitExtra().addIndex("color");
+      Map<String, AttributeValue> item = TestTable.with(key("new"), "color", TestTable.s("red"));
+      second.awaitExtra().orders.put(item);
+
+      assertEquals(
+          List.of(item),
+          first.client.scan(scan -> scan.tableName("Orders").indexName("color")).items());
     }
   }
 

@@ -302,7 +302,7 @@ class SeparateLayoutTest {
     try (Connection late = TestServer.connect(data);
         Statement statement = late.createStatement()) {
       late.setAutoCommit(false);
-      statement.execute("UPDATE stillpoint.fence SET revision = revision + 1");
+      statement.execute("SELECT FROM stillpoint.fence FOR UPDATE");
       Deadline deadline = Deadline.after(Duration.ofSeconds(3));
       assertThrows(
           OutcomeUnknownException.class,
@@ -310,9 +310,19 @@ class SeparateLayoutTest {
               storage()
                   .alter(table.id(), table.revision(), Bytes.utf8("v2"), Spaces.FIXED, deadline),
           "[DDB-5/unknown] a change that may still commit is reported as unknown");
+      statement.execute("UPDATE stillpoint.fence SET revision = " + pendingRevision());
       late.commit();
     }
     assertChangeApplied(table);
+  }
+
+  private long pendingRevision() throws SQLException {
+    try (Connection connection = TestServer.connect(catalog);
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery("SELECT revision FROM stillpoint.pending")) {
+      assertTrue(row.next(), "the change is still pending");
+      return row.getLong(1);
+    }
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.stillpoint.postgres.snapshot;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.snapshot.TableSnapshot;
@@ -147,7 +148,7 @@ class SeparateOpenAndDeleteTest extends OpenAndDeleteTest {
                       table.document(),
                       table.spaces(),
                       TableFixture.defaultDeadline());
-          assertEquals(table.revision() + 1, altered.revision());
+          assertTrue(altered.revision() > table.revision());
         };
     assertEquals(20, TableFixture.drain(fixture.open("Cities").items()).size());
     assertFalse(delete(table).isPresent());
@@ -174,9 +175,8 @@ class SeparateOpenAndDeleteTest extends OpenAndDeleteTest {
                   TableFixture.defaultDeadline());
         };
     try (TableSnapshot snapshot = fixture.open("Cities")) {
-      assertEquals(
-          table.revision() + 1,
-          snapshot.table().revision(),
+      assertTrue(
+          snapshot.table().revision() > table.revision(),
           "[HA-1/lost-lock] the definition matches the data");
     }
   }

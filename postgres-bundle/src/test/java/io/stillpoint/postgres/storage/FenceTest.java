@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.TableInUseException;
@@ -104,7 +105,7 @@ class FenceTest {
       assertFalse(altered.isDone(), ALTER_WAITS);
       other.commit();
       assertInstanceOf(CommitOutcome.Applied.class, await(put));
-      assertEquals(2, await(altered).revision());
+      assertTrue(await(altered).revision() > fixture.table.revision());
     } finally {
       other.close();
     }

@@ -63,14 +63,9 @@ public record LogHead(
     return new Bookmark(Chunk.firstPosition(next), nonce);
   }
 
-  /**
-   * Returns the span of a stream in the table's current definition. An enabled stream has no end,
-   * even if one is stored: a rollback can enable a stream again, and a server that has not noticed
-   * the rollback yet can then close it.
-   */
+  /** Returns the span of a stream in the table's current definition. */
   public Span span(StreamDefinition stream) {
-    Span stored = streams.getOrDefault(stream.id(), new Span(next, Long.MAX_VALUE));
-    return stream.isEnabled() ? new Span(stored.start(), Long.MAX_VALUE) : stored;
+    return streams.getOrDefault(stream.id(), new Span(next, Long.MAX_VALUE));
   }
 
   LogHead trimmedTo(long newFirst, Map<ShardKey, Bookmark> newTrimmed) {

@@ -13,15 +13,15 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.format.table.TableSwap.Role;
-import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** Creates the target table of a swap. */
 final class TargetProvisioner {
-  private static final long CENTURY_MILLIS = Duration.ofDays(36_500).toMillis();
+  /** How far ahead of the clock the initial revision may be. */
+  private static final long MAX_LEAD_MILLIS = ChronoUnit.MILLENNIA.getDuration().toMillis();
 
-  /** Limits the search for an unused initial revision after the clock was set back. */
-  private static final int MAX_CENTURIES_AHEAD = 5;
+  private static final int LEAD_FACTOR = 10;
 
   private TargetProvisioner() {}
 
@@ -29,17 +29,16 @@ final class TargetProvisioner {
    * Creates the target with the current time as its initial revision.
    *
    * <p>An instance that held this table before accepts it again only at a higher revision. The old
-   * revision is unknown, but was also derived from the time. If the clock has since been set back,
-   * creation fails and is retried with a revision one century later.
+   * revision is unknown, but was also derived from the time. If it is ahead of this server's clock,
+   * creation fails and is retried with a revision that is ever further ahead.
    *
    * @return empty if another table has the name on the target instance
    * @throws StaleRevisionException if another job owner created the target, or the swap has changed
    */
   static Optional<LocatedTable> create(SwappedTable table) {
-    for (int ahead = 0; ahead <= MAX_CENTURIES_AHEAD; ahead++) {
+    for (long lead = 1; lead <= MAX_LEAD_MILLIS; lead *= LEAD_FACTOR) {
       try {
-        return Optional.of(
-            create(table, table.context.now().toEpochMilli() + ahead * CENTURY_MILLIS));
+        return Optional.of(create(table, table.context.now().toEpochMilli() + lead));
       } catch (TableInUseException e) {
         // Either the name or the revision is taken.
       }
