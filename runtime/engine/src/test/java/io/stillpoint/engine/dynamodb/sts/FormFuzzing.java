@@ -23,8 +23,8 @@ public final class FormFuzzing {
     try {
       if (StsCall.parse(form) instanceof StsCall.ForSession call) {
         SessionRequest request = call.session();
-        assertEquals(
-            request.roleArn(), RoleDefinition.arnOf(request.account(), request.roleName()));
+        String withoutPath = request.roleArn().replaceFirst(":role/.*/", ":role/");
+        assertEquals(withoutPath, RoleDefinition.arnOf(request.account(), request.roleName()));
       }
     } catch (StsException refusal) {
       requireWellFormed(Xml.error(refusal, text).body());
