@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * A table's record in an instance's catalog.
  *
  * @param revision increases, by any amount, on each {@link StorageEngine#alter} and when deletion
- *     starts. It should not repeat after a rollback of the database; {@link #altered} sees to that
+ *     starts. {@link #altered} chooses a revision that is unlikely to repeat after a rollback
  * @param spaces the numbers of the table's {@link Spaces}
  * @param document the table definition, which the backend stores without parsing
  */
@@ -67,8 +67,9 @@ public record StoredTable(
   }
 
   /**
-   * Returns the time in epoch milliseconds. A counter would repeat itself after a rollback of the
-   * database, and the fence would then admit a server that has cached the undone definition.
+   * Returns a higher revision, normally the time in epoch milliseconds. A counter would repeat
+   * itself after a rollback of the database, and the fence would then admit a server that has
+   * cached the undone definition.
    *
    * <p>If the clock is behind the revision, whole seconds are added, so that the milliseconds still
    * tell two changes apart.

@@ -63,9 +63,14 @@ public record LogHead(
     return new Bookmark(Chunk.firstPosition(next), nonce);
   }
 
-  /** Returns the span of a stream in the table's current definition. */
+  /**
+   * Returns the span of a stream in the table's current definition. An enabled stream has no end,
+   * even if one is stored: a rollback can enable a stream again, and if the backend then repeats a
+   * revision, a server with the undone definition can close the stream.
+   */
   public Span span(StreamDefinition stream) {
-    return streams.getOrDefault(stream.id(), new Span(next, Long.MAX_VALUE));
+    Span stored = streams.getOrDefault(stream.id(), new Span(next, Long.MAX_VALUE));
+    return stream.isEnabled() ? new Span(stored.start(), Long.MAX_VALUE) : stored;
   }
 
   LogHead trimmedTo(long newFirst, Map<ShardKey, Bookmark> newTrimmed) {

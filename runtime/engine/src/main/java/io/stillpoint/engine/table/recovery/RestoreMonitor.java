@@ -116,7 +116,10 @@ public final class RestoreMonitor implements AutoCloseable {
     }
   }
 
-  /** Detects a revision that a restored database has issued again for another definition. */
+  /**
+   * Detects a revision that a restored database has issued again for another definition. That is
+   * likely only if its backend counts revisions instead of using {@code StoredTable.altered}.
+   */
   private boolean hasOutdatedRoute(TableCopies table) {
     TableHandle route = tables.cached(table.account(), table.name());
     return route != null

@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /** Creates the target table of a swap. */
 final class TargetProvisioner {
-  /** How far ahead of the clock the initial revision may be. */
+  /** Ends the search for an unused initial revision. */
   private static final long MAX_LEAD_MILLIS = ChronoUnit.MILLENNIA.getDuration().toMillis();
 
   private static final int LEAD_FACTOR = 10;
@@ -26,7 +26,7 @@ final class TargetProvisioner {
   private TargetProvisioner() {}
 
   /**
-   * Creates the target with the current time as its initial revision.
+   * Creates the target with an initial revision just after the current time.
    *
    * <p>An instance that held this table before accepts it again only at a higher revision. The old
    * revision is unknown, but was also derived from the time. If it is ahead of this server's clock,

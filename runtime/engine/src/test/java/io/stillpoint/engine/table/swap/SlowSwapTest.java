@@ -18,9 +18,11 @@ import io.stillpoint.format.table.KeySchema;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -173,13 +175,14 @@ class SlowSwapTest {
     server.swap("Music", "right");
     server.awaitProblem("Music", SlowBackend.TIMEOUT);
     // The retry's first step succeeds, but it copies nothing.
-    long failed = server.stored("right", "Music").revision();
+    Set<Long> revisions = new HashSet<>();
     await(
         "the job is retried twice",
         () -> {
           String problem = server.status("Music").problem().orElse("");
           assertTrue(problem.contains(SlowBackend.TIMEOUT), problem);
-          return server.stored("right", "Music").revision() >= failed + 2;
+          revisions.add(server.stored("right", "Music").revision());
+          return revisions.size() > 2;
         });
     target.capacity = Integer.MAX_VALUE;
     assertEquals(Optional.empty(), server.awaitState("Music", "CUT_OVER").problem());
