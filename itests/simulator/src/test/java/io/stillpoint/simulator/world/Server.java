@@ -50,6 +50,10 @@ public final class Server {
   private final Map<String, String> settings;
   private final Map<Instance, Database> databases;
   private final List<Connection> connections = new ArrayList<>();
+
+  /** Each account's administrator, kept so that its policy is not parsed for each request. */
+  private final Map<String, Caller> administrators = new HashMap<>();
+
   private Duration clockError = Duration.ZERO;
   private Path folder;
   private PluginHost plugins;
@@ -238,9 +242,7 @@ public final class Server {
 
   /** Sends a DynamoDB request as an account's administrator, as {@link #call} does. */
   public Optional<Response> request(String account, String operation, Bytes body) {
-    Caller caller =
-        new Caller(
-            account, name, BuiltInPolicies.principal(account, "simulator", Role.ADMIN, List.of()));
+    Caller caller = administrators.computeIfAbsent(account, this::createAdministrator);
     return call(
         services -> {
           CompletableFuture<Response> reply = new CompletableFuture<>();
@@ -251,6 +253,11 @@ public final class Server {
           response.release();
           return response;
         });
+  }
+
+  private Caller createAdministrator(String account) {
+    return new Caller(
+        account, name, BuiltInPolicies.principal(account, "simulator", Role.ADMIN, List.of()));
   }
 
   @Override
