@@ -27,7 +27,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("RT-3")
 class CompatibilityCheckTest {
   private final TestBackend good = TestBackend.inMemory();
-  private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+
+  /** Starts at the system time, which a backend stores as the revision of an altered table. */
+  private Instant now = Instant.now();
 
   @AfterEach
   void stop() {
