@@ -156,11 +156,14 @@ final class SwappedTable {
     };
   }
 
-  /** Returns whether a copy may be deleted although no other copy is known to exist. */
+  /**
+   * Returns whether a copy may be deleted although no other copy is known to exist. A client may
+   * delete the table while a finishing or aborting swap waits for the instance of this copy.
+   */
   private boolean isDisposable(LocatedTable copy) {
     return isInSwap(copy, record)
         && !copy.isActive()
-        && (!copy.isComplete() || record.state() == State.FINISHING);
+        && (!copy.isComplete() || goal == Goal.CLEAN_UP);
   }
 
   /** Classifies a target that the source supersedes, by whether a move can continue with it. */

@@ -979,6 +979,32 @@ class SwapTest {
     await("the old copy is deleted", () -> server.stored("left", "Music") == null);
   }
 
+  /** The abort arrives too late to prevent the cutover, so the target's copy is complete. */
+  @Test
+  void dropsCopyOfTableDeletedAfterLateAbortWhenInstanceReturns() {
+    server.createWithItems("Music");
+    AtomicBoolean aborted = new AtomicBoolean();
+    CountDownLatch deleted = new CountDownLatch(1);
+    onStep =
+        (table, step) -> {
+          if (step == SwapStep.REGISTERED && aborted.compareAndSet(false, true)) {
+            server.swaps.abort(SwapServer.ACCOUNT, List.of(table));
+          } else if (step == SwapStep.RELEASED && deleted.getCount() > 0) {
+            uninstall("right");
+            server.client.ok("DeleteTable", "{'TableName':'Music'}");
+            deleted.countDown();
+          }
+        };
+    swap("Music");
+    await(deleted);
+    await(
+        "DeleteTable has completed",
+        () -> server.client.ok("ListTables", "{}").equals("{'TableNames':[]}"));
+    reinstall("right");
+    server.awaitState("Music", "ENDED");
+    assertNull(server.stored("right", "Music"), "[RT-5/deleted] the target's copy is deleted");
+  }
+
   @Test
   @Tag("OPS-3")
   void reportsSameItemCountFromDryRunToEnd() {
