@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.sqlite.SqliteInstance;
 import io.stillpoint.sqlite.tck.SqliteUnderTest;
 import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.tck.compatibility.ContractResult;
 import io.stillpoint.tck.compatibility.ContractResult.Outcome;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.suite.BackendTck;
@@ -27,6 +28,7 @@ import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +78,21 @@ class VerdictTest {
     assertFalse(run.report().contains("Proved"), run.report());
     assertEquals(List.of(Outcome.INCONCLUSIVE), run.cells());
     assertEquals(2, run.junit().getTestsSucceededCount());
+  }
+
+  /** Otherwise a run that is killed would leave "passed" for a contract that it had only begun. */
+  @Test
+  void recordsNoOutcomeBeforeContractHasEnded() throws IOException {
+    Watched.results = folder;
+    NestedRun run =
+        NestedRun.of(
+            Watched.class,
+            INSERTS + "|readsEveryAcknowledgedWrite",
+            Map.of("stillpoint.tck.sample", "true"),
+            folder);
+
+    assertEquals(2, run.junit().getTestsSucceededCount(), run.report());
+    assertEquals(1, run.cells().size());
   }
 
   @Test
@@ -153,6 +170,16 @@ class VerdictTest {
     @Override
     public BackendUnderTest backend() throws IOException {
       return SqliteUnderTest.file();
+    }
+  }
+
+  /** Fails each test that begins after an outcome was recorded. */
+  static class Watched extends Plain {
+    private static Path results;
+
+    @BeforeEach
+    void requireNoOutcome() throws IOException {
+      assertEquals(List.of(), ContractResult.readAll(results));
     }
   }
 

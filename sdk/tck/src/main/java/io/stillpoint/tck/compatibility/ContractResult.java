@@ -49,7 +49,7 @@ public record ContractResult(String backend, String contract, Outcome outcome) {
   /**
    * Writes this result to a folder, creating the folder if necessary.
    *
-   * @param test names the test class and contract, whose previous result is replaced
+   * @param test names the test class, whose previous result is replaced
    */
   public void write(Path folder, String test) throws IOException {
     Files.createDirectories(folder);

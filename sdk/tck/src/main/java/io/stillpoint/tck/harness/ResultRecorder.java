@@ -4,6 +4,8 @@ import io.stillpoint.tck.compatibility.ContractResult;
 import io.stillpoint.tck.compatibility.ContractResult.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.opentest4j.TestAbortedException;
@@ -11,31 +13,52 @@ import org.opentest4j.TestAbortedException;
 /**
  * Writes each contract's outcome to the folder named by {@code stillpoint.tck.results}, a JUnit
  * configuration parameter or system property. Does nothing if it is unset.
+ *
+ * <p>It writes only after a contract's last test, so that a killed run claims nothing about the
+ * contract that it was in.
  */
-final class ResultRecorder implements AfterEachCallback {
+final class ResultRecorder implements AfterEachCallback, AfterAllCallback {
   private static final String FOLDER_PARAMETER = "stillpoint.tck.results";
 
   @Override
-  public void afterEach(ExtensionContext test) throws IOException {
-    String folder = test.getConfigurationParameter(FOLDER_PARAMETER).orElse("");
+  public void afterEach(ExtensionContext test) {
     String contract = Contracts.name(test.getRequiredTestClass());
-    String key =
-        test.getRequiredTestInstances().getAllInstances().get(0).getClass().getName()
-            + "."
-            + contract;
-    if (folder.isEmpty() || contract.isEmpty()) {
+    if (folder(test).isEmpty() || contract.isEmpty()) {
       return;
     }
-    // The root store lasts for one run, so a rerun does not inherit earlier failures.
-    ExtensionContext.Store outcomes =
-        test.getRoot().getStore(ExtensionContext.Namespace.create(ResultRecorder.class));
-    Outcome before = outcomes.get(key, Outcome.class);
+    ContractResult before = results(test).get(className(test), ContractResult.class);
     Outcome now = outcome(test);
-    if (before == null || before.compareTo(now) < 0) {
-      outcomes.put(key, now);
+    if (before == null || before.outcome().compareTo(now) < 0) {
       String backend = ((ContractTest) test.getRequiredTestInstance()).backendUnderTest().name();
-      new ContractResult(backend, contract, now).write(Path.of(folder), key);
+      results(test).put(className(test), new ContractResult(backend, contract, now));
     }
+  }
+
+  @Override
+  public void afterAll(ExtensionContext contract) throws IOException {
+    ContractResult result = results(contract).remove(className(contract), ContractResult.class);
+    if (result != null) {
+      result.write(Path.of(folder(contract)), className(contract));
+    }
+  }
+
+  private static String folder(ExtensionContext context) {
+    return context.getConfigurationParameter(FOLDER_PARAMETER).orElse("");
+  }
+
+  private static ExtensionContext.Store results(ExtensionContext context) {
+    return context.getRoot().getStore(ExtensionContext.Namespace.create(ResultRecorder.class));
+  }
+
+  /**
+   * Names a nested class after the suite that runs it, because all suites inherit the same ones.
+   */
+  private static String className(ExtensionContext context) {
+    List<Class<?>> enclosing = context.getEnclosingTestClasses();
+    Class<?> testClass = context.getRequiredTestClass();
+    return enclosing.isEmpty()
+        ? testClass.getName()
+        : enclosing.get(0).getName() + "." + testClass.getSimpleName();
   }
 
   private static Outcome outcome(ExtensionContext test) {
