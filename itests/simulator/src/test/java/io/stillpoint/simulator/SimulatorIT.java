@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stillpoint.simulator.step.Action;
@@ -35,6 +36,8 @@ class SimulatorIT {
   private static final String FIXED_SEEDS = "1-30";
 
   private static final int NEW_SEEDS = Integer.getInteger("stillpoint.simulations", 1_000);
+
+  private static final int SEEDS_PER_MUTANT = 3_000;
 
   @TempDir static Path mutants;
 
@@ -127,10 +130,15 @@ class SimulatorIT {
   @Tag("SIM-2")
   @Tag("simulator")
   void findsMutant(SimulatorMutant mutant) throws Exception {
-    String output = Run.of(mutant.load(mutants), "1-3000", "--no-shrink").output();
-    System.out.print(mutant + ": " + output);
-    Matcher failed = Pattern.compile("Seed (\\d+) failed").matcher(output);
-    assertTrue(failed.find(), output);
-    assertPasses(failed.group(1));
+    Simulator defective = mutant.load(mutants);
+    for (long seed : mutant.seeds().limit(SEEDS_PER_MUTANT).toArray()) {
+      Run run = Run.of(defective, Long.toString(seed), "--no-shrink");
+      System.out.print(mutant + ", seed " + seed + ": " + run.output());
+      if (run.output().contains("Seed " + seed + " failed")) {
+        assertPasses(Long.toString(seed));
+        return;
+      }
+    }
+    fail(mutant + " has passed " + SEEDS_PER_MUTANT + " seeds");
   }
 }

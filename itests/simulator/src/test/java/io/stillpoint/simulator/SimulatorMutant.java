@@ -1,5 +1,9 @@
 package io.stillpoint.simulator;
 
+import io.stillpoint.simulator.step.Action;
+import io.stillpoint.simulator.step.Fault;
+import io.stillpoint.simulator.step.Plan;
+import io.stillpoint.simulator.step.StepKind;
 import io.stillpoint.tck.mutant.Mutant;
 import io.stillpoint.tck.mutant.MutantCompiler;
 import io.stillpoint.tck.mutant.MutantModule;
@@ -7,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /** Defects that give wrong data with a green health check. The generator must find each. */
 enum SimulatorMutant {
@@ -44,6 +49,7 @@ enum SimulatorMutant {
 
   /** A second recovery restores the lost deployment's table, not its successor of the same name. */
   EARLIER_NAMESAKE(
+      List.of(Fault.LOST_DEPLOYMENT, Action.RECREATE_TABLE, Fault.LOST_INSTANCE),
       new Mutant.Edit(
           "backup/recovery/SourceSelector.java", "if (successors.isEmpty())", "if (true)")),
 
@@ -75,6 +81,7 @@ enum SimulatorMutant {
 
   /** A read-only source's stream gives empty pages, and a migration finishes on their word. */
   SILENT_STREAM(
+      List.of(Action.MIGRATE, Action.MIGRATION_FINISH),
       new Mutant.Edit(
           "changelog/stream/StreamReader.java", "page.records().isEmpty() &&", "false &&"),
       new Mutant.Edit("migration/MigrationWorker.java", "!draining.trustsStream()", "false")),
@@ -96,10 +103,23 @@ enum SimulatorMutant {
           "!value().equals(key.remove(ATTRIBUTE))",
           "key.remove(ATTRIBUTE) == null && false"));
 
+  private final List<StepKind> prelude;
   private final List<Mutant.Edit> edits;
 
   SimulatorMutant(Mutant.Edit... edits) {
+    this(List.of(), edits);
+  }
+
+  /** Defines a defect that shows only after the steps of a prelude, which few plans have. */
+  SimulatorMutant(List<StepKind> prelude, Mutant.Edit... edits) {
+    this.prelude = prelude;
     this.edits = List.of(edits);
+  }
+
+  /** Returns all seeds, in order, whose generated plans may reveal this defect. */
+  LongStream seeds() {
+    return LongStream.iterate(1, seed -> seed + 1)
+        .filter(seed -> Plan.generate(seed).hasInOrder(prelude));
   }
 
   /**

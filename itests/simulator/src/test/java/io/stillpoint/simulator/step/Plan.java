@@ -83,6 +83,17 @@ public record Plan(long seed, List<Step> steps) {
     return new Step(weighted.get(random.nextInt(weighted.size())), random.nextInt(STEP_SEEDS));
   }
 
+  /** Returns whether it has steps of these kinds in this order, with any others between them. */
+  public boolean hasInOrder(List<StepKind> kinds) {
+    int found = 0;
+    for (Step step : steps) {
+      if (found < kinds.size() && step.kind() == kinds.get(found)) {
+        found++;
+      }
+    }
+    return found == kinds.size();
+  }
+
   /** Returns a copy without up to {@code count} steps from an index on. */
   public Plan without(int from, int count) {
     List<Step> rest = new ArrayList<>(steps);
