@@ -6,9 +6,12 @@ import io.stillpoint.api.storage.TableState;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.support.concurrent.Threads;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -32,6 +35,9 @@ final class Reclaimer {
   private final Thread thread;
   private final AdaptiveBatchSize batchSize = new AdaptiveBatchSize();
   private volatile boolean stopped;
+
+  /** When each listed relation is due, earliest first. Only the reclaimer's thread uses this. */
+  private final Map<String, Deadline> dueTimes = new LinkedHashMap<>();
 
   /**
    * Creates a reclaimer without starting it.
@@ -64,13 +70,10 @@ final class Reclaimer {
   private void run() {
     while (!stopped) {
       try {
-        wakeups.acquire();
-        wakeups.drainPermits();
-        if (!stopped && !delay.isZero()) {
-          awaitDelay();
-        }
-        while (!stopped && step()) {
-          // Each step is a short transaction, so other writes can interleave.
+        if (awaitWakeup()) {
+          listRelations();
+        } else {
+          reclaimEarliest();
         }
       } catch (InterruptedException e) {
         return;
@@ -80,43 +83,58 @@ final class Reclaimer {
               "Instance {}: reclaiming deleted data failed and will be retried: {}",
               instance,
               e.getMessage());
-          wakeups.release();
           pauseAfterFailure();
+          // The pause may have consumed a wakeup, and the failed step may have been a listing.
+          wake();
         }
       }
     }
   }
 
-  private void awaitDelay() throws InterruptedException {
-    long end = System.nanoTime() + delay.toNanos();
-    while (!stopped && System.nanoTime() - end < 0) {
-      wakeups.tryAcquire(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+  /** Waits for a wakeup, and returns false if a relation becomes due first. */
+  private boolean awaitWakeup() throws InterruptedException {
+    long nanos =
+        dueTimes.values().stream().findFirst().map(Deadline::remainingNanos).orElse(Long.MAX_VALUE);
+    return wakeups.tryAcquire(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  /** Starts the delay of each new relation, so that none shares an earlier one's. */
+  private void listRelations() {
+    wakeups.drainPermits();
+    if (stopped) {
+      return;
     }
+    List<String> relations =
+        database.write(
+            c -> c.list("SELECT relation FROM reclaim", row -> row.getString(1)),
+            Deadline.after(TIMEOUT));
+    relations.forEach(relation -> dueTimes.putIfAbsent(relation, Deadline.after(delay)));
   }
 
   private void pauseAfterFailure() {
     try {
-      wakeups.tryAcquire(2, 1, TimeUnit.SECONDS);
+      wakeups.tryAcquire(1, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       stopped = true;
     }
   }
 
-  /** Reclaims one batch. Returns whether more work may remain. */
-  private boolean step() {
-    return database.write(this::reclaimBatch, Deadline.after(TIMEOUT));
+  /** Reclaims one batch. It is a short transaction, so other writes can interleave. */
+  private void reclaimEarliest() {
+    String relation = dueTimes.keySet().iterator().next();
+    if (database.write(c -> reclaimBatch(c, relation), Deadline.after(TIMEOUT))) {
+      dueTimes.remove(relation);
+    }
   }
 
-  private Boolean reclaimBatch(Connection connection) throws SQLException {
-    String relation;
-    long tableNumber;
-    try (ResultSet rows =
-        connection.prepare("SELECT relation, table_number FROM reclaim LIMIT 1").executeQuery()) {
-      if (!rows.next()) {
-        return false;
-      }
-      relation = rows.getString(1);
-      tableNumber = rows.getLong(2);
+  /** Returns whether the relation is gone. */
+  private boolean reclaimBatch(Connection connection, String relation) throws SQLException {
+    Optional<Long> tableNumber =
+        connection.find(
+            "SELECT table_number FROM reclaim WHERE relation = ?", row -> row.getLong(1), relation);
+    if (tableNumber.isEmpty()) {
+      // An earlier batch, whose outcome was unknown, has dropped it.
+      return true;
     }
     String delete =
         "DELETE FROM %1$s WHERE rowid IN (SELECT rowid FROM %1$s LIMIT ?)".formatted(relation);
@@ -128,9 +146,9 @@ final class Reclaimer {
       new SegmentIndex(relation).drop(connection);
       batchSize.reset();
       connection.update("DELETE FROM reclaim WHERE relation = ?", relation);
-      removeIfLast(connection, tableNumber);
+      removeIfLast(connection, tableNumber.get());
     }
-    return true;
+    return deleted == 0;
   }
 
   private void removeIfLast(Connection connection, long tableNumber) throws SQLException {

@@ -15,6 +15,7 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
@@ -22,12 +23,15 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteFixture;
 import io.stillpoint.support.concurrent.Stages;
+import io.stillpoint.support.concurrent.Wait;
 import java.nio.file.Path;
 import java.sql.DriverManager;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -65,6 +69,28 @@ class StorageTest {
                 true,
                 inSeconds(10)))
         .get(0);
+  }
+
+  @Test
+  @Tag("DROP-10")
+  void keepsTableForWholeDelayIfDeletedDuringAnotherTablesDelay() {
+    Duration delay = Duration.ofSeconds(1);
+    Settings settings = new Settings("t", null, delay, 1, 8, 4);
+    try (SqliteFixture started = SqliteFixture.serving(settings)) {
+      StorageEngine storage = started.storage();
+      TableId first = started.table("first").id();
+      TableId second = started.table("second").id();
+      assertTrue(storage.delete(first, inSeconds(10)).isPresent());
+      Wait.pause(delay.dividedBy(2));
+
+      Deadline due = Deadline.after(delay);
+      assertTrue(storage.delete(second, inSeconds(10)).isPresent());
+      assertTrue(
+          Wait.until(
+              inSeconds(20), Duration.ofMillis(5), () -> storage.tables(inSeconds(10)).isEmpty()),
+          "both tables are removed");
+      assertTrue(due.hasPassed(), "the second table was removed before its delay had passed");
+    }
   }
 
   @ParameterizedTest
