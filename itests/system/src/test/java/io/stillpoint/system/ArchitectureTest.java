@@ -78,7 +78,7 @@ class ArchitectureTest {
           "dynamodb.Access dynamodb.FeatureErrors backend.OptionalBundle access.KeyRecovery",
           // Tables.
           "catalog.LocatedTable catalog.TableRegistration catalog.TableInfo catalog.TableHandle",
-          "catalog.TableErrors catalog.UpdateRule dynamodb.table.TableOperations",
+          "catalog.CallContext catalog.TableErrors catalog.UpdateRule dynamodb.table.TableOperations",
           "backend.settings.Placement",
           // Bulk data, and the rules for items and derived entries.
           "job.transfer snapshot item.write.WriteContributors catalog.index.ExpiryIndex",
@@ -123,16 +123,38 @@ class ArchitectureTest {
     "MetadataCollection.historyOf, JobStore"
   })
   void metadataIsReachedOnlyThroughDeclaredCollections(String method, String gateway) {
-    List<String> callers =
-        main.that(JavaClass.Predicates.resideInAnyPackage(ENGINE_AND_FEATURES)).stream()
-            .flatMap(type -> type.getAccessesFromSelf().stream())
-            .filter(
-                access ->
-                    method.equals(access.getTargetOwner().getSimpleName() + "." + access.getName()))
-            .map(access -> access.getOriginOwner().getSimpleName())
-            .distinct()
-            .toList();
-    assertEquals(List.of(gateway), callers);
+    assertEquals(List.of(gateway), callersOf(method));
+  }
+
+  /**
+   * A request keeps its guard as long as it keeps its context. A class that serves requests must
+   * therefore neither create a context nor read the cached routes, which no guard has seen.
+   */
+  @ParameterizedTest(name = "only {1} call {0}")
+  @Tag("IAM-2")
+  @CsvSource({
+    "CallContext.forRequest, Dispatcher",
+    "CallContext.forBackground, Authorizer BackupAdmin BackupOperations ChangeLogs"
+        + " DisasterRecoveryAdmin ExpiredItems ExpiryService FeatureHost Quotas Seeder TableAdmin"
+        + " TableRecovery TokenSweeper TransitionWaiter TriggerPlanner VerificationAdmin",
+    "TableDirectory.cached, Authorizer RestoreMonitor TableAccess TableDirectory WriteBarrier",
+    "TableDirectory.validated, TableDirectory TableFinder"
+  })
+  void tablesAreResolvedOnlyWithTheCallersContext(String method, String allowed) {
+    assertEquals(List.of(allowed.split(" ")), callersOf(method));
+  }
+
+  /** Returns the sorted names of the top-level classes that call a {@code CLASS.METHOD}. */
+  private static List<String> callersOf(String method) {
+    return main.that(JavaClass.Predicates.resideInAnyPackage(ENGINE_AND_FEATURES)).stream()
+        .flatMap(type -> type.getAccessesFromSelf().stream())
+        .filter(
+            access ->
+                method.equals(access.getTargetOwner().getSimpleName() + "." + access.getName()))
+        .map(access -> access.getOriginOwner().getName().replaceAll(".*\\.|\\$.*", ""))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   @Test

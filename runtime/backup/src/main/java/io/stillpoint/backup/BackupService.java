@@ -17,6 +17,7 @@ import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
@@ -258,11 +259,11 @@ public final class BackupService implements AutoCloseable {
   }
 
   /** Returns the definition of a table that can be backed up or exported. */
-  public TableDefinition findSource(String account, TableRef ref, Deadline deadline) {
+  public TableDefinition findSource(TableRef ref, CallContext call) {
     TableInfo table =
         context
             .host()
-            .find(account, ref, deadline)
+            .find(ref, call)
             .orElseThrow(
                 () ->
                     new ServiceException(
@@ -412,17 +413,16 @@ public final class BackupService implements AutoCloseable {
    * Disables point-in-time recovery if a table is sealed, so that its deletion no longer waits for
    * a backup.
    */
-  public Optional<TableDefinition> skipSystemBackup(
-      String account, TableRef ref, Deadline deadline) {
+  public Optional<TableDefinition> skipSystemBackup(TableRef ref, CallContext call) {
     return context
         .host()
         .changeLogs()
-        .findSealed(account, ref, deadline)
+        .findSealed(ref, call)
         .map(
             table -> {
               ChangeLogSettings log = ChangeLogSettings.of(table.definition()).withoutRecovery();
               TableDefinition next = table.definition().with(ChangeLogSettings.SETTING, log);
-              return context.host().alter(table, next, deadline).definition();
+              return context.host().alter(table, next, call.deadline()).definition();
             });
   }
 

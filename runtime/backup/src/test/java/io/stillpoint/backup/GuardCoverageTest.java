@@ -7,7 +7,7 @@ import static io.stillpoint.engine.dynamodb.dispatch.PolicyClients.conditional;
 import static io.stillpoint.engine.dynamodb.dispatch.PolicyClients.principal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stillpoint.engine.catalog.TableGuards;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.dynamodb.authorization.Authorizer;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.policy.ConditionKeys;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests that every operation, including any future one, shows its table to the request's guard. An
- * operation that looked the table up with a deadline of its own would not.
+ * operation that looked the table up with a context of its own would not.
  */
 @Tag("IAM-2")
 class GuardCoverageTest extends BackupFixture {
@@ -86,23 +86,23 @@ class GuardCoverageTest extends BackupFixture {
           if (!key.startsWith(ConditionKeys.PRINCIPAL_TAG)) {
             return List.of();
           }
-          boolean inGuard = isInCheckOf(TableGuards.class);
+          boolean inGuard = isIn(CallContext.class, "authorize");
           if (inGuard) {
             consulted.set(true);
           }
-          return inGuard || isInCheckOf(Authorizer.class) ? List.of("yes") : List.of();
+          return inGuard || isIn(Authorizer.class, "check") ? List.of("yes") : List.of();
         };
     return new Principal(app.name(), app.arn(), app.policies(), tags);
   }
 
-  private static boolean isInCheckOf(Class<?> type) {
+  private static boolean isIn(Class<?> type, String method) {
     return StackWalker.getInstance()
         .walk(
             frames ->
                 frames.anyMatch(
                     frame ->
                         frame.getClassName().equals(type.getName())
-                            && frame.getMethodName().equals("check")));
+                            && frame.getMethodName().equals(method)));
   }
 
   private static String members(ApiOperation operation) {

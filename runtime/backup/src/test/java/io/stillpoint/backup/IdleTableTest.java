@@ -16,6 +16,7 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.backup.continuous.RecoveryWindow;
 import io.stillpoint.backup.continuous.TestArchives;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
@@ -181,11 +182,11 @@ class IdleTableTest extends DeploymentsFixture {
       Stages.await(
           new ItemWriter(new TableAccess(backends, tables, workers), new WriteCommitter(workers))
               .write(
-                  TestEngine.ACCOUNT,
                   TableRef.of(TABLE),
                   new PutAction(StoredItem.of(item), Precondition.NONE),
                   false,
-                  Deadline.after(Duration.ofMinutes(2))));
+                  CallContext.forBackground(
+                      TestEngine.ACCOUNT, Deadline.after(Duration.ofMinutes(2)))));
       afterward.accept(tables.notices());
     } finally {
       backends.close();

@@ -1,7 +1,6 @@
 package io.stillpoint.backup;
 
 import static io.stillpoint.backup.BackupServer.assertContains;
-import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -162,7 +161,7 @@ class TableDescriptionTest extends BackupFixture {
             engine.tables,
             engine.control,
             settings)
-        .createTable(ACCOUNT, CreateTable.from(TestEngine.parse(request)), TestEngine.deadline());
+        .createTable(CreateTable.from(TestEngine.parse(request)), TestEngine.context());
     finish();
     engine.awaitStatus("Wide", "ACTIVE");
     assertEquals(

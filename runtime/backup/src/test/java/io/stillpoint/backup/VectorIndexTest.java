@@ -18,6 +18,7 @@ import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.item.read.KeyReadLimiter;
@@ -402,7 +403,9 @@ class VectorIndexTest extends VerifyFixture {
               () ->
                   Stages.await(
                       new RangeReader(access, null, new KeyReadLimiter())
-                          .search(ACCOUNT, spec, memory, deadline)));
+                          .search(
+                              spec,
+                              CallContext.forBackground(ACCOUNT, deadline).withMemory(memory))));
       assertContains("ran out of time after comparing 1 vectors", error.getMessage());
       assertEquals(size == 1, error.isRetryable());
     }

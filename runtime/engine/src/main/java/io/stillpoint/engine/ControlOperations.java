@@ -1,7 +1,7 @@
 package io.stillpoint.engine;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
@@ -38,7 +38,7 @@ final class ControlOperations {
    */
   @FunctionalInterface
   private interface Handler<R> {
-    Bytes run(String account, R request, Deadline deadline);
+    Bytes run(R request, CallContext context);
   }
 
   static Map<String, Operation> of(TableOperations tables, AccountOperations account) {
@@ -60,8 +60,7 @@ final class ControlOperations {
         (caller, json) -> {
           ListTables request = ListTables.from(json);
           return Call.control(
-              TableOperations.LIST_TABLES,
-              (deadline, memory) -> tables.listTables(caller, request, deadline));
+              TableOperations.LIST_TABLES, context -> tables.listTables(caller, request, context));
         });
     operations.put(
         "UpdateTable",
@@ -78,14 +77,13 @@ final class ControlOperations {
     operations.put(
         "DescribeLimits",
         (caller, json) ->
-            Call.control(
-                Access.account("DescribeLimits"), (deadline, memory) -> account.describeLimits()));
+            Call.control(Access.account("DescribeLimits"), context -> account.describeLimits()));
     operations.put(
         "DescribeEndpoints",
         (caller, json) ->
             Call.control(
                 Access.account("DescribeEndpoints"),
-                (deadline, memory) -> account.describeEndpoints(caller.host())));
+                context -> account.describeEndpoints(caller.host())));
     TimeToLiveOperations ttl = new TimeToLiveOperations(tables);
     operations.put(
         "UpdateTimeToLive",
@@ -135,9 +133,7 @@ final class ControlOperations {
       Function<Json.Obj, R> parser, Function<R, List<Access>> accesses, Handler<R> handler) {
     return (caller, json) -> {
       R request = parser.apply(json);
-      return Call.control(
-          accesses.apply(request),
-          (deadline, memory) -> handler.run(caller.account(), request, deadline));
+      return Call.control(accesses.apply(request), context -> handler.run(request, context));
     };
   }
 
@@ -149,9 +145,7 @@ final class ControlOperations {
       Function<Json.Obj, R> parser, Function<R, Access> access, Handler<R> handler) {
     return (caller, json) -> {
       R request = parser.apply(json);
-      return Call.blocking(
-          access.apply(request),
-          (deadline, memory) -> handler.run(caller.account(), request, deadline));
+      return Call.blocking(access.apply(request), context -> handler.run(request, context));
     };
   }
 }

@@ -36,7 +36,6 @@ import io.stillpoint.engine.item.write.TokenSweeper;
 import io.stillpoint.engine.item.write.TransactionWriter;
 import io.stillpoint.engine.item.write.WriteCommitter;
 import io.stillpoint.engine.request.RequestHandler;
-import io.stillpoint.engine.time.RequestTimers;
 import io.stillpoint.protocol.expression.ExpressionCache;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.partiql.StatementCache;
@@ -79,10 +78,10 @@ public final class EngineAssembly implements AutoCloseable {
       InstantSource clock,
       MemoryBudget requestBudget,
       MemoryBudget responseBudget) {
-    RequestTimers timers = new RequestTimers();
-    TableAccess access = new TableAccess(backends, tables, workers, timers);
+
+    TableAccess access = new TableAccess(backends, tables, workers);
     tokenSweeper = new TokenSweeper(access, backends.batchSizers(), clock);
-    WriteCommitter committer = new WriteCommitter(access.workers(), timers);
+    WriteCommitter committer = new WriteCommitter(access.workers());
     TransactionAffinity affinity = new TransactionAffinity(metadata, clock);
     KeyReadLimiter keyReads = new KeyReadLimiter();
     FanOut fanOut = new FanOut();
@@ -121,7 +120,6 @@ public final class EngineAssembly implements AutoCloseable {
             authorizer,
             listener,
             slowLog,
-            timers,
             meter.quotas(),
             operationRegistry,
             backends,

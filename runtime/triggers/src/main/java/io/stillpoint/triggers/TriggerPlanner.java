@@ -1,6 +1,7 @@
 package io.stillpoint.triggers;
 
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.changelog.Bookmark;
 import io.stillpoint.engine.changelog.stream.StreamReader;
 import io.stillpoint.engine.feature.FeatureHost;
@@ -131,7 +132,8 @@ record TriggerPlanner(FeatureHost host) {
   }
 
   private TableDefinition find(String account, String table) {
-    return host.find(account, TableRef.of(table), TableData.defaultDeadline())
+    return host.find(
+            TableRef.of(table), CallContext.forBackground(account, TableData.defaultDeadline()))
         .orElseThrow(() -> AdminException.tableNotFound(account, table))
         .definition();
   }

@@ -12,6 +12,7 @@ import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -54,7 +55,9 @@ public final class VerificationAdmin implements TableVerifier, MetricSource, Hea
         "job:list",
         () -> {
           TableDefinition found =
-              service.findSource(account, TableRef.of(table), TableData.defaultDeadline());
+              service.findSource(
+                  TableRef.of(table),
+                  CallContext.forBackground(account, TableData.defaultDeadline()));
           if (archive && !ChangeLogSettings.of(found).hasRecovery()) {
             throw new AdminException(
                 "Table '" + table + "' has no archive: its point-in-time recovery is disabled.");

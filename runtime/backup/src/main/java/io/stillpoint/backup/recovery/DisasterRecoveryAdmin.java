@@ -12,6 +12,7 @@ import io.stillpoint.engine.access.KeyRecovery;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Declaration;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.deployment.signed.RecordEvidence;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.feature.FeatureHost;
@@ -113,7 +114,11 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
           RestoreTableToPointInTime request =
               new RestoreTableToPointInTime(TableRef.of(table), time, BackupAdmin.target(target));
           return operations
-              .restore(account, request, archive, instance, TableData.defaultDeadline())
+              .restore(
+                  request,
+                  archive,
+                  instance,
+                  CallContext.forBackground(account, TableData.defaultDeadline()))
               .id();
         });
   }
@@ -213,7 +218,10 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
   private void resumeTtl(TableStep step) {
     UpdateTimeToLive request = enableTtl(step.table(), step.pausedTtl());
     AdminErrors.translate(
-        STATUS_COMMAND, () -> tables.alter(step.account(), request, TableData.defaultDeadline()));
+        STATUS_COMMAND,
+        () ->
+            tables.alter(
+                request, CallContext.forBackground(step.account(), TableData.defaultDeadline())));
   }
 
   /** Builds the request from JSON, because a slow update is stored and resumed in that form. */

@@ -16,6 +16,7 @@ import io.stillpoint.backup.request.BackupOperations;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -122,7 +123,9 @@ final class TableRecovery {
     try {
       return context
           .tables()
-          .find(name.account(), TableRef.of(name.name()), TableData.defaultDeadline());
+          .find(
+              TableRef.of(name.name()),
+              CallContext.forBackground(name.account(), TableData.defaultDeadline()));
     } catch (ServiceException e) {
       if (e.type() != ErrorType.RESOURCE_NOT_FOUND) {
         throw e;

@@ -17,6 +17,7 @@ import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.job.JobHandler.Work;
 import io.stillpoint.engine.job.LocalJob;
@@ -76,7 +77,8 @@ public final class BackupAdmin implements Backups {
                   new Json.Obj(
                       Map.of("TableName", new Json.Str(table), "BackupName", new Json.Str(name))));
           TableDefinition source =
-              service.findSource(account, request.table(), TableData.defaultDeadline());
+              service.findSource(
+                  request.table(), CallContext.forBackground(account, TableData.defaultDeadline()));
           return service
               .startWriting(
                   service

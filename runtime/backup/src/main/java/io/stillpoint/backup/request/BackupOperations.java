@@ -1,7 +1,6 @@
 package io.stillpoint.backup.request;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.BackupCatalog;
 import io.stillpoint.backup.BackupCatalog.Backup;
 import io.stillpoint.backup.BackupJob;
@@ -12,6 +11,7 @@ import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.continuous.RecoveryWindow;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
@@ -97,13 +97,11 @@ public final class BackupOperations {
     CreateBackup request = CreateBackup.from(json);
     return Call.control(
         Access.table("CreateBackup", request.table()),
-        (deadline, memory) -> {
+        context -> {
           BackupJob job =
               service.startWriting(
                   service
-                      .newJob(
-                          Kind.BACKUP,
-                          service.findSource(caller.account(), request.table(), deadline))
+                      .newJob(Kind.BACKUP, service.findSource(request.table(), context))
                       .with(Parameter.NAME, request.name()));
           return writeDetails(
                   new JsonWriter().object().name("BackupDetails").object(),
@@ -117,14 +115,14 @@ public final class BackupOperations {
   private Call describeBackup(Caller caller, Json.Obj json) {
     ResourceArn arn = ResourceArn.from(json, "Backup");
     return Call.control(
-        Access.resource("DescribeBackup", arn), (deadline, memory) -> describe(find(caller, arn)));
+        Access.resource("DescribeBackup", arn), context -> describe(find(caller, arn)));
   }
 
   private Call deleteBackup(Caller caller, Json.Obj json) {
     ResourceArn arn = ResourceArn.from(json, "Backup");
     return Call.control(
         Access.resource("DeleteBackup", arn),
-        (deadline, memory) -> {
+        context -> {
           BackupInfo backup = find(caller, arn).info();
           service.delete(backup);
           return describe(new Backup(backup, BackupCatalog.State.DELETED));
@@ -137,7 +135,7 @@ public final class BackupOperations {
     Predicate<String> visible = tables.visibleTo(caller, access);
     return Call.control(
         access,
-        (deadline, memory) -> {
+        context -> {
           List<Backup> backups =
               service.catalog().list(caller.account()).stream()
                   .filter(
@@ -193,8 +191,7 @@ public final class BackupOperations {
     RestoreTableToPointInTime request = RestoreTableToPointInTime.from(json);
     return Call.control(
         restoring(Access.table("RestoreTableToPointInTime", request.source()), request.target()),
-        (deadline, memory) ->
-            describeRestored(restore(caller.account(), request, null, null, deadline)));
+        context -> describeRestored(restore(request, null, null, context)));
   }
 
   /**
@@ -204,12 +201,11 @@ public final class BackupOperations {
    * @param instance null for the configured placement
    */
   public BackupJob restore(
-      String account,
       RestoreTableToPointInTime request,
       @Nullable String archive,
       @Nullable String instance,
-      Deadline deadline) {
-    RecoveryWindow window = continuous.forRestore(account, request, archive, deadline);
+      CallContext context) {
+    RecoveryWindow window = continuous.forRestore(request, archive, context);
     Instant time = Objects.requireNonNullElse(request.time(), window.latest());
     String arn = new JsonFields(tables.describe(window.table())).text("TableArn");
     BackupJob job =
@@ -222,7 +218,7 @@ public final class BackupOperations {
     ResourceArn arn = ResourceArn.from(json, "Backup");
     return Call.control(
         restoring(Access.resource("RestoreTableFromBackup", arn), target),
-        (deadline, memory) -> describeRestored(restore(find(caller, arn), target, null)));
+        context -> describeRestored(restore(find(caller, arn), target, null)));
   }
 
   /**
@@ -292,7 +288,8 @@ public final class BackupOperations {
     TableInfo other =
         tables
             .findIfPresent(
-                target.account(), TableRef.of(target.name()), TableData.defaultDeadline())
+                TableRef.of(target.name()),
+                CallContext.forBackground(target.account(), TableData.defaultDeadline()))
             .orElse(null);
     if (other == null || other.status() != TableStatus.CREATING) {
       return new ServiceException(ErrorType.TABLE_ALREADY_EXISTS, Throwables.message(failure));

@@ -8,6 +8,7 @@ import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.continuous.RecoveryWindow;
 import io.stillpoint.backup.continuous.TableArchives;
 import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
@@ -71,25 +72,24 @@ final class ContinuousBackupOperations {
     TableRef ref = TableRequest.from(json).table();
     return Call.control(
         Access.table("DescribeContinuousBackups", ref),
-        (deadline, memory) -> description(find(caller.account(), ref, deadline), Duration.ZERO));
+        context -> description(find(ref, context), Duration.ZERO));
   }
 
   private Call update(Caller caller, Json.Obj json) {
     UpdateContinuousBackups request = UpdateContinuousBackups.from(json);
     return Call.control(
         Access.table("UpdateContinuousBackups", request.table()),
-        (deadline, memory) -> {
-          find(caller.account(), request.table(), deadline);
+        context -> {
+          find(request.table(), context);
           if (request.enabled()) {
             service.requireSharedStore();
           } else {
-            Optional<TableDefinition> sealed =
-                service.skipSystemBackup(caller.account(), request.table(), deadline);
+            Optional<TableDefinition> sealed = service.skipSystemBackup(request.table(), context);
             if (sealed.isPresent()) {
               return description(sealed.get(), Duration.ZERO);
             }
           }
-          TableInfo updated = tables.alter(caller.account(), request, deadline);
+          TableInfo updated = tables.alter(request, context);
           return description(
               updated.definition(), updated.isPending() ? Duration.ZERO : FIRST_WINDOW_WAIT);
         });
@@ -207,30 +207,30 @@ final class ContinuousBackupOperations {
    * @param archive the ID of the archive that an operator has chosen, or null
    */
   RecoveryWindow forRestore(
-      String account,
-      RestoreTableToPointInTime request,
-      @Nullable String archive,
-      Deadline deadline) {
+      RestoreTableToPointInTime request, @Nullable String archive, CallContext context) {
     TableRef source = request.source();
+    String account = context.account();
     if (!source.belongsTo(account)) {
       throw notFound(source);
     }
     String name = source.name();
     Instant time = request.time();
     TableArchives all = callStore(() -> service.continuous().archives(account, name));
-    Optional<TableDefinition> existing = findUnlessArchived(account, source, all, deadline);
+    Optional<TableDefinition> existing = findUnlessArchived(source, all, context);
     TableArchives archives = existing.map(all::withoutDisabled).orElse(all);
     Optional<RecoveryWindow> selected =
         archive != null
             ? archives.ofArchive(archive, time)
-            : select(archives, service.findRegistered(account, name, deadline).orElse(null), time);
+            : select(
+                archives,
+                service.findRegistered(account, name, context.deadline()).orElse(null),
+                time);
     RecoveryWindow window =
         selected.orElseThrow(
             () -> notRestorable(archives.windows(), name, time, ErrorType.INVALID_RESTORE_TIME));
     // An earlier table with the source's name is judged by its own tags.
-    tables.checkGuard(
-        existing.filter(table -> table.id().equals(window.table().id())).orElse(window.table()),
-        deadline);
+    context.authorize(
+        existing.filter(table -> table.id().equals(window.table().id())).orElse(window.table()));
     boolean inUse = existing.filter(table -> table.status() != TableStatus.DELETING).isPresent();
     if (inUse && archive == null && time == null) {
       service.continuous().requireCurrent(archives, window);
@@ -250,9 +250,9 @@ final class ContinuousBackupOperations {
 
   /** Returns empty for a table that is gone or unavailable, provided that it has archives. */
   private Optional<TableDefinition> findUnlessArchived(
-      String account, TableRef ref, TableArchives archives, Deadline deadline) {
+      TableRef ref, TableArchives archives, CallContext context) {
     try {
-      return Optional.of(find(account, ref, deadline));
+      return Optional.of(find(ref, context));
     } catch (ServiceException | StorageException e) {
       if (archives.isEmpty()
           || (e instanceof ServiceException error && error.type() == ErrorType.ACCESS_DENIED)) {
@@ -296,9 +296,9 @@ final class ContinuousBackupOperations {
         .collect(Collectors.joining(", "));
   }
 
-  private TableDefinition find(String account, TableRef ref, Deadline deadline) {
+  private TableDefinition find(TableRef ref, CallContext context) {
     try {
-      return tables.find(account, ref, deadline).definition();
+      return tables.find(ref, context).definition();
     } catch (ServiceException e) {
       throw e.type() == ErrorType.RESOURCE_NOT_FOUND ? notFound(ref) : e;
     }

@@ -88,11 +88,10 @@ final class TransferOperations {
     ExportTable request = ExportTable.from(json);
     return Call.control(
         Access.table("ExportTableToPointInTime", request.table()),
-        (deadline, memory) -> {
+        context -> {
           BackupJob job =
               service
-                  .newJob(
-                      Kind.EXPORT, service.findSource(caller.account(), request.table(), deadline))
+                  .newJob(Kind.EXPORT, service.findSource(request.table(), context))
                   .with(Parameter.BUCKET, request.bucket())
                   .with(Parameter.PREFIX, request.prefix())
                   .with(Parameter.FORMAT, request.format().name());
@@ -118,13 +117,13 @@ final class TransferOperations {
     accesses.add(Access.allTables("Scan"));
     return Call.control(
         accesses,
-        (deadline, memory) -> {
+        context -> {
           BackupJob job =
               planImport(caller.account(), request.table())
                   .with(Parameter.BUCKET, request.bucket())
                   .with(Parameter.PREFIX, request.prefix())
                   .with(Parameter.FORMAT, request.format().encode());
-          String instance = tables.place(job.table().name(), null, deadline);
+          String instance = tables.place(job.table().name(), null, context.deadline());
           return describe(
               startOnce(
                   job,
@@ -210,7 +209,7 @@ final class TransferOperations {
       ResourceArn arn = ResourceArn.from(json, noun);
       return Call.control(
           Access.resource("Describe" + noun, arn),
-          (deadline, memory) ->
+          context ->
               describe(
                   find(caller, arn, kind)
                       .orElseThrow(
@@ -227,7 +226,7 @@ final class TransferOperations {
       Predicate<String> visible = tables.visibleTo(caller, access);
       return Call.control(
           access,
-          (deadline, memory) -> {
+          context -> {
             Predicate<BackupJob> listed =
                 job ->
                     job.kind() == kind

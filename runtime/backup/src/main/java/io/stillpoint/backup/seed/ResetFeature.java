@@ -53,7 +53,7 @@ public final class ResetFeature implements Feature {
     }
     return Call.control(
         ACCESSES,
-        (deadline, memory) -> {
+        context -> {
           JsonWriter out = new JsonWriter().object().name("Messages").array();
           seeder.reset(caller.account()::equals).forEach(out::value);
           return out.endArray().endObject().toBytes();

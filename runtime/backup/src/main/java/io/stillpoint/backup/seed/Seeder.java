@@ -15,6 +15,7 @@ import io.stillpoint.backup.request.BackupOperations;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Jobs;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
@@ -226,7 +227,9 @@ public final class Seeder implements Seeds {
         () -> {
           Optional<TableStatus> status =
               tables
-                  .findIfPresent(ACCOUNT, TableRef.of(name), TableData.defaultDeadline())
+                  .findIfPresent(
+                      TableRef.of(name),
+                      CallContext.forBackground(ACCOUNT, TableData.defaultDeadline()))
                   .map(TableInfo::status);
           if (status.filter(UNSETTLED::contains).isPresent()) {
             throw new TransientException("Table '" + name + "' is still " + status.get() + ".");

@@ -30,6 +30,7 @@ import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableAccess;
@@ -781,10 +782,9 @@ class ArchiverTest {
             : new PutAction(StoredItem.of(items.get(key)), Precondition.NONE);
     Stages.await(
         writer.write(
-            TABLE.account(),
             TableRef.of(TABLE.name()),
             action,
             false,
-            TableData.defaultDeadline()));
+            CallContext.forBackground(TABLE.account(), TableData.defaultDeadline())));
   }
 }

@@ -40,6 +40,8 @@ final class BackupAuthorizationMutants {
                 TEST + "judgesSourcesByTheirTagsEvenAfterDeletion",
                 "IAM-2/denied")
             .edit(
-                "dynamodb/table/TableOperations.java", "finder.checkGuard(table, deadline);", ""));
+                "backup/request/ContinuousBackupOperations.java",
+                "context.authorize(",
+                "java.util.Objects.requireNonNull("));
   }
 }

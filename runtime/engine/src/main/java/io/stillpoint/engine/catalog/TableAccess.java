@@ -7,7 +7,6 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.time.RequestTimers;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
@@ -32,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Cached definitions may be out of date. If the backend reports a stale revision, or validation
  * fails against an outdated definition, this class reloads the table and runs the callback again.
- * In both cases the failed attempt has changed nothing. Each attempt passes the {@link TableGuards}
- * first.
+ * In both cases the failed attempt has changed nothing. The context {@linkplain
+ * CallContext#authorize authorizes} each attempt.
  */
 public final class TableAccess {
   /** Delay between reloads of a definition that is being changed. */
@@ -42,7 +41,6 @@ public final class TableAccess {
   private final BackendDirectory backends;
   private final TableDirectory tables;
   private final Executor workers;
-  private final RequestTimers timers;
 
   /**
    * Creates an accessor whose asynchronous methods never block.
@@ -51,13 +49,7 @@ public final class TableAccess {
    *     by the caller
    */
   public TableAccess(BackendDirectory backends, TableDirectory tables, Executor workers) {
-    this(backends, tables, workers, new RequestTimers());
-  }
 
-  /** Creates an accessor that also reports to the timers of requests. */
-  public TableAccess(
-      BackendDirectory backends, TableDirectory tables, Executor workers, RequestTimers timers) {
-    this.timers = timers;
     this.backends = backends;
     this.tables = tables;
     this.workers = workers;
@@ -116,33 +108,32 @@ public final class TableAccess {
    * @return the callback's result. Fails with RESOURCE_NOT_FOUND if the table does not exist, and
    *     with SERVICE_UNAVAILABLE if its instance is unavailable
    */
-  public <T> CompletionStage<T> withTable(
-      String account, TableRef ref, Deadline deadline, Callback<T> call) {
-    return withHandle(
-        account, ref, deadline, table -> leased(table, storage -> call.apply(table, storage)));
+  public <T> CompletionStage<T> withTable(TableRef ref, CallContext context, Callback<T> call) {
+    return withHandle(ref, context, table -> leased(table, storage -> call.apply(table, storage)));
   }
 
   /** Like {@link #withTable}, for a callback that writes items. See {@link WriteNotices}. */
-  public <T> CompletionStage<T> writeTable(
-      String account, TableRef ref, Deadline deadline, Callback<T> call) {
+  public <T> CompletionStage<T> writeTable(TableRef ref, CallContext context, Callback<T> call) {
     return withTable(
-        account,
         ref,
-        deadline,
+        context,
         (table, storage) ->
             tables
                 .notices()
                 .around(
-                    List.of(table), storage, workers, deadline, () -> call.apply(table, storage)));
+                    List.of(table),
+                    storage,
+                    workers,
+                    context.deadline(),
+                    () -> call.apply(table, storage)));
   }
 
   /** Like {@link #withTables}, for a callback that writes items. See {@link WriteNotices}. */
   public <T> CompletionStage<T> writeTables(
-      String account, List<TableRef> refs, Deadline deadline, MultiTableCallback<T> call) {
+      List<TableRef> refs, CallContext context, MultiTableCallback<T> call) {
     return withTables(
-        account,
         refs,
-        deadline,
+        context,
         (opened, storage) ->
             tables
                 .notices()
@@ -150,7 +141,7 @@ public final class TableAccess {
                     opened.values(),
                     storage,
                     workers,
-                    deadline,
+                    context.deadline(),
                     () -> call.apply(opened, storage)));
   }
 
@@ -158,17 +149,11 @@ public final class TableAccess {
    * Like {@link #withTable}, but runs a blocking callback and all lookups on the calling thread.
    */
   public <T> T withTableBlocking(
-      String account,
-      TableRef ref,
-      Deadline deadline,
-      BiFunction<TableHandle, StorageEngine, T> call) {
+      TableRef ref, CallContext context, BiFunction<TableHandle, StorageEngine, T> call) {
     return Stages.await(
         new TableAccess(backends, tables)
             .withTable(
-                account,
-                ref,
-                deadline,
-                (table, storage) -> Stages.completed(call.apply(table, storage))));
+                ref, context, (table, storage) -> Stages.completed(call.apply(table, storage))));
   }
 
   /**
@@ -177,11 +162,10 @@ public final class TableAccess {
    * @return fails if the table cannot be resolved, or the validator rejects the latest definition
    */
   public CompletionStage<Void> validate(
-      String account, TableRef ref, Deadline deadline, Consumer<TableHandle> validator) {
+      TableRef ref, CallContext context, Consumer<TableHandle> validator) {
     return plan(
-        account,
         ref,
-        deadline,
+        context,
         table -> {
           validator.accept(table);
           return null;
@@ -192,25 +176,23 @@ public final class TableAccess {
    * Computes a result from a table's definition, with the retries and errors of {@link #validate}.
    */
   public <T> CompletionStage<T> plan(
-      String account, TableRef ref, Deadline deadline, Function<TableHandle, T> planner) {
-    return withHandle(account, ref, deadline, table -> Stages.completed(planner.apply(table)));
+      TableRef ref, CallContext context, Function<TableHandle, T> planner) {
+    return withHandle(ref, context, table -> Stages.completed(planner.apply(table)));
   }
 
   private <T> CompletionStage<T> withHandle(
-      String account,
-      TableRef ref,
-      Deadline deadline,
-      Function<TableHandle, CompletionStage<T>> attempt) {
+      TableRef ref, CallContext context, Function<TableHandle, CompletionStage<T>> attempt) {
     return new TableReloadLoop<>(
             workers,
-            timers.of(deadline),
+            context.timer(),
             (TableHandle table) -> {
-              tables.guards().check(table.definition(), deadline);
+              context.authorize(table.definition());
               return attempt.apply(table);
             },
             TableAccess::needsReload,
-            (table, failure) -> requireChanged(table, reload(table, failure, deadline), failure))
-        .run(cached(account, ref), () -> open(account, ref, deadline));
+            (table, failure) ->
+                requireChanged(table, reload(table, failure, context.deadline()), failure))
+        .run(cached(ref, context), () -> open(ref, context));
   }
 
   private static boolean needsReload(RuntimeException failure) {
@@ -274,14 +256,14 @@ public final class TableAccess {
    *     instances, or SERVICE_UNAVAILABLE if they are apart while all are being swapped
    */
   public <T> CompletionStage<T> withTables(
-      String account, List<TableRef> refs, Deadline deadline, MultiTableCallback<T> call) {
-    Map<String, TableHandle> cached = byName(refs, ref -> cached(account, ref));
+      List<TableRef> refs, CallContext context, MultiTableCallback<T> call) {
+    Map<String, TableHandle> cached = byName(refs, ref -> cached(ref, context));
     boolean usable = !cached.containsValue(null) && isColocated(cached);
     return new TableReloadLoop<Map<String, TableHandle>, T>(
             workers,
-            timers.of(deadline),
+            context.timer(),
             opened -> {
-              opened.values().forEach(each -> tables.guards().check(each.definition(), deadline));
+              opened.values().forEach(each -> context.authorize(each.definition()));
               return leased(
                   opened.values().iterator().next(), storage -> call.apply(opened, storage));
             },
@@ -290,12 +272,15 @@ public final class TableAccess {
               Map<String, TableHandle> current =
                   byName(
                       refs,
-                      ref -> reload(requireNonNull(opened.get(ref.name())), failure, deadline));
-              return requireOneInstance(requireChanged(opened, current, failure), deadline);
+                      ref ->
+                          reload(
+                              requireNonNull(opened.get(ref.name())), failure, context.deadline()));
+              return requireOneInstance(
+                  requireChanged(opened, current, failure), context.deadline());
             })
         .run(
             usable ? cached : null,
-            () -> requireOneInstance(byName(refs, ref -> open(account, ref, deadline)), deadline));
+            () -> requireOneInstance(byName(refs, ref -> open(ref, context)), context.deadline()));
   }
 
   private static Map<String, TableHandle> byName(
@@ -309,11 +294,11 @@ public final class TableAccess {
     return handles;
   }
 
-  private TableHandle open(String account, TableRef ref, Deadline deadline) {
-    if (!ref.belongsTo(account)) {
+  private TableHandle open(TableRef ref, CallContext context) {
+    if (!ref.belongsTo(context.account())) {
       throw TableDirectory.notFound();
     }
-    return tables.open(account, ref.name(), deadline);
+    return tables.open(context.account(), ref.name(), context.deadline());
   }
 
   /** Returns the instance that a table is probably on, or null if unknown. Does not block. */
@@ -322,8 +307,8 @@ public final class TableAccess {
   }
 
   /** Returns a table's handle from the cache, or null if it is not cached. Does not block. */
-  public @Nullable TableHandle cached(String account, TableRef ref) {
-    return ref.belongsTo(account) ? tables.cached(account, ref.name()) : null;
+  private @Nullable TableHandle cached(TableRef ref, CallContext context) {
+    return ref.belongsTo(context.account()) ? tables.cached(context.account(), ref.name()) : null;
   }
 
   private TableHandle reloadAfterStaleRevision(TableHandle table, Deadline deadline) {

@@ -48,7 +48,7 @@ public final class TableDirectory {
   private final RegistryCache registrations;
   private final WriteBarrier writeBarrier;
   private final WriteNotices notices;
-  private final TableGuards guards = new TableGuards();
+
   private final Map<Name, Route> routes = new ConcurrentHashMap<>();
 
   private record Name(String account, String table) {
@@ -98,10 +98,6 @@ public final class TableDirectory {
     return locator;
   }
 
-  public TableGuards guards() {
-    return guards;
-  }
-
   public WriteNotices notices() {
     return notices;
   }
@@ -145,7 +141,7 @@ public final class TableDirectory {
    *     deleted; SERVICE_UNAVAILABLE if it needs recovery, if its instance is unavailable, or if
    *     the metadata store is and the table is unknown
    */
-  public TableHandle open(String account, String name, Deadline deadline) {
+  TableHandle open(String account, String name, Deadline deadline) {
     TableHandle known = validated(account, name);
     if (known != null) {
       return known;
@@ -162,6 +158,32 @@ public final class TableDirectory {
   }
 
   /**
+   * Returns an authorized handle for a table, with a definition that may be out of date. Blocks and
+   * fails like {@link #latest}. To use the table's storage, prefer {@link TableAccess}.
+   */
+  public TableHandle resolve(String name, CallContext context) {
+    return authorized(open(context.account(), name, context.deadline()), context);
+  }
+
+  /**
+   * Returns an authorized handle with the definition that the table's instance has now. Blocks.
+   *
+   * @throws ServiceException RESOURCE_NOT_FOUND if the table does not exist or is being created or
+   *     deleted; SERVICE_UNAVAILABLE if it cannot be reached; or the context's denial
+   */
+  public TableHandle latest(String name, CallContext context) {
+    TableHandle known = validated(context.account(), name);
+    return known == null
+        ? resolve(name, context)
+        : authorized(reopen(known, context.deadline()), context);
+  }
+
+  private static TableHandle authorized(TableHandle table, CallContext context) {
+    context.authorize(table.definition());
+    return table;
+  }
+
+  /**
    * Caches the route to a serving copy.
    *
    * @param expiry {@link #maxRouteAge} after the start of the registry read that led to the copy
@@ -175,7 +197,7 @@ public final class TableDirectory {
    *
    * @throws ServiceException as for {@link #open}
    */
-  public TableHandle reopen(TableHandle stale, Deadline deadline) {
+  TableHandle reopen(TableHandle stale, Deadline deadline) {
     Name name = Name.of(stale.definition());
     if (stale.equals(validated(name.account(), name.table()))) {
       // Accept even a lower revision: the database may have been restored from a backup.
@@ -195,7 +217,7 @@ public final class TableDirectory {
    *
    * @return the new handle, or empty if the table has not moved or the lookup fails
    */
-  public Optional<TableHandle> findRelocated(TableHandle table, Deadline deadline) {
+  Optional<TableHandle> findRelocated(TableHandle table, Deadline deadline) {
     Name name = Name.of(table.definition());
     revalidate(name);
     try {
@@ -261,7 +283,7 @@ public final class TableDirectory {
    * @throws ServiceException as for {@link #open}
    * @throws io.stillpoint.api.error.TransientException if writes are still paused at the deadline
    */
-  public TableHandle awaitWritable(TableHandle paused, Deadline deadline) {
+  TableHandle awaitWritable(TableHandle paused, Deadline deadline) {
     return writeBarrier.await(paused, deadline);
   }
 

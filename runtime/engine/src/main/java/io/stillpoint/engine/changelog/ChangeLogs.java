@@ -11,6 +11,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
@@ -104,17 +105,15 @@ public final class ChangeLogs implements AutoCloseable {
    * Runs a request's callback on a table's log, with the retries and errors of {@link
    * TableAccess#withTable}.
    */
-  public <T> T withLog(
-      String account, TableRef ref, Deadline deadline, Function<ChangeLog, T> call) {
-    return withLog(account, ref, () -> deadline, call);
+  public <T> T withLog(TableRef ref, CallContext context, Function<ChangeLog, T> call) {
+    return withLog(ref, () -> context, call);
   }
 
   /** Runs background work on a table's log. Each backend call has its own deadline. */
   public <T> T withLog(TableDefinition expected, Function<ChangeLog, T> call) {
     return withLog(
-        expected.account(),
         TableRef.of(expected.name()),
-        TableData::defaultDeadline,
+        () -> CallContext.forBackground(expected.account(), TableData.defaultDeadline()),
         log -> {
           if (!log.table().id().equals(expected.id())) {
             // Let the backend reject the route if it leads to an earlier table with this name.
@@ -125,24 +124,23 @@ public final class ChangeLogs implements AutoCloseable {
         });
   }
 
-  private <T> T withLog(
-      String account, TableRef ref, Supplier<Deadline> deadlines, Function<ChangeLog, T> call) {
+  private <T> T withLog(TableRef ref, Supplier<CallContext> contexts, Function<ChangeLog, T> call) {
+    Supplier<Deadline> deadlines = () -> contexts.get().deadline();
     try {
       return access.withTableBlocking(
-          account,
           ref,
-          deadlines.get(),
+          contexts.get(),
           (table, storage) ->
               call.apply(new ChangeLog(table, storage, deadlines, locators.get(table.id()), null)));
     } catch (ServiceException e) {
       if (e.type() != ErrorType.RESOURCE_NOT_FOUND) {
         throw e;
       }
-      LocatedTable sealed = findSealed(account, ref, deadlines.get()).orElseThrow(() -> e);
+      LocatedTable sealed = findSealed(ref, contexts.get()).orElseThrow(() -> e);
       try (Lease<StorageEngine> lease = backends.lease(sealed.instance(), deadlines.get())) {
         return call.apply(new ChangeLog(sealed.toHandle(), lease.service(), deadlines));
       } catch (StaleRevisionException changed) {
-        throw findSealed(account, ref, deadlines.get()).isEmpty()
+        throw findSealed(ref, contexts.get()).isEmpty()
             ? e
             : ClientMessages.retryable("The table is being deleted. Send the request again.");
       }
@@ -163,15 +161,15 @@ public final class ChangeLogs implements AutoCloseable {
   /**
    * Returns the account's table with a name, if it is {@linkplain LocatedTable#isSealed sealed}.
    */
-  public Optional<LocatedTable> findSealed(String account, TableRef ref, Deadline deadline) {
+  public Optional<LocatedTable> findSealed(TableRef ref, CallContext context) {
     Optional<LocatedTable> sealed =
         tables
             .registrations()
-            .find(account, ref.name(), deadline)
-            .filter(row -> ref.belongsTo(account))
-            .flatMap(row -> tables.locator().locate(row, deadline))
+            .find(context.account(), ref.name(), context.deadline())
+            .filter(row -> ref.belongsTo(context.account()))
+            .flatMap(row -> tables.locator().locate(row, context.deadline()))
             .filter(LocatedTable::isSealed);
-    sealed.ifPresent(table -> tables.guards().check(table.definition(), deadline));
+    sealed.ifPresent(table -> context.authorize(table.definition()));
     return sealed;
   }
 

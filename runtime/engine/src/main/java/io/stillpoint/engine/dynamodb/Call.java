@@ -1,8 +1,7 @@
 package io.stillpoint.engine.dynamodb;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.protocol.memory.MemoryBudget;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
@@ -43,11 +42,9 @@ public interface Call {
    * Starts the call. It may throw, or fail the stage, with a {@code ServiceException} for an API
    * error or a {@code StorageException} if a backend fails.
    *
-   * @param memory an empty reservation that the call grows for a large response; the caller closes
-   *     it
    * @return the response as JSON. Dependent actions may run on a backend thread and must not block
    */
-  CompletionStage<Bytes> run(Deadline deadline, MemoryBudget.Reservation memory);
+  CompletionStage<Bytes> run(CallContext context);
 
   /**
    * Returns a call that does not block. A server without access keys never asks for its accesses.
@@ -79,7 +76,7 @@ public interface Call {
   }
 
   private static Body adapt(BlockingBody body) {
-    return (deadline, memory) -> Stages.completed(body.run(deadline, memory));
+    return context -> Stages.completed(body.run(context));
   }
 
   /** A call that delegates to a function. */
@@ -96,8 +93,8 @@ public interface Call {
     }
 
     @Override
-    public CompletionStage<Bytes> run(Deadline deadline, MemoryBudget.Reservation memory) {
-      return body.run(deadline, memory);
+    public CompletionStage<Bytes> run(CallContext context) {
+      return body.run(context);
     }
   }
 
@@ -105,13 +102,13 @@ public interface Call {
   @FunctionalInterface
   interface Body {
     /** Starts the call as specified by {@link Call#run}. */
-    CompletionStage<Bytes> run(Deadline deadline, MemoryBudget.Reservation memory);
+    CompletionStage<Bytes> run(CallContext context);
   }
 
   /** The implementation of a blocking call. */
   @FunctionalInterface
   interface BlockingBody {
     /** Runs the call and returns the response as JSON. */
-    Bytes run(Deadline deadline, MemoryBudget.Reservation memory);
+    Bytes run(CallContext context);
   }
 }

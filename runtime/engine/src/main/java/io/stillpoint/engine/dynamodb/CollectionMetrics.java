@@ -3,7 +3,7 @@ package io.stillpoint.engine.dynamodb;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.item.read.CollectionSizes;
 import io.stillpoint.engine.item.write.WriteResult;
 import io.stillpoint.format.key.KeyCodec;
@@ -50,7 +50,7 @@ public final class CollectionMetrics {
   }
 
   /** Estimates the sizes of the added collections, which must precede writing them. Never fails. */
-  public CompletionStage<?> measure(Deadline deadline) {
+  public CompletionStage<?> measure(CallContext context) {
     List<WriteResult> writes = new ArrayList<>();
     tables.values().forEach(collections -> writes.addAll(collections.values()));
     List<CollectionSizes.Key> keys =
@@ -60,7 +60,7 @@ public final class CollectionMetrics {
                     new CollectionSizes.Key(write.table().definition(), write.key().partition()))
             .toList();
     return sizes
-        .estimate(keys, deadline)
+        .estimate(keys, context)
         .thenAccept(
             bytes -> {
               for (int i = 0; i < writes.size(); i++) {

@@ -7,6 +7,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -113,8 +114,8 @@ public final class FeatureHost {
   }
 
   /** Finds a table in any status, as clients see it. */
-  public Optional<TableInfo> find(String account, TableRef ref, Deadline deadline) {
-    return new TableFinder(registry, tables, control.lifecycle()).find(account, ref, deadline);
+  public Optional<TableInfo> find(TableRef ref, CallContext context) {
+    return new TableFinder(registry, tables, control.lifecycle()).find(ref, context);
   }
 
   /** Reads a table from the instance that has its current copy, without using a cache. */
@@ -286,7 +287,7 @@ public final class FeatureHost {
             control.lifecycle().deletedStreams(),
             settings,
             new Listings(backends.clock(), this::region))
-        .read(account, stream, TableData.defaultDeadline(), call);
+        .read(stream, CallContext.forBackground(account, TableData.defaultDeadline()), call);
   }
 
   /** Returns the timelines, to which the positions in change logs refer. */

@@ -90,26 +90,17 @@ final class AuthorizationMutants {
                 "authorization skips a reloaded table",
                 REVISIONS + "followsTagsInItemOperations",
                 "IAM-2/denied")
-            .edit(
-                "catalog/TableAccess.java",
-                "tables.guards().check(table.definition(), deadline);",
-                ""),
+            .edit("catalog/TableAccess.java", "context.authorize(table.definition());", ""),
         Mutant.ofEngine(
                 "authorization skips a transaction's reloaded tables",
                 REVISIONS + "followsTagsInItemOperations",
                 "IAM-2/denied")
-            .edit(
-                "catalog/TableAccess.java",
-                "tables.guards().check(each.definition(), deadline)",
-                "{}"),
+            .edit("catalog/TableAccess.java", "context.authorize(each.definition())", "{}"),
         Mutant.ofEngine(
                 "authorization keeps a stale denial",
                 REVISIONS + "followsTagsInItemOperations",
                 "IAM-2/allowed")
-            .edit(
-                "dynamodb/authorization/Authorizer.java",
-                "tables.reopen(known, deadline)",
-                "known"),
+            .edit("catalog/TableDirectory.java", "reopen(known, context.deadline())", "known"),
         Mutant.ofEngine(
                 "authorization is not bound to the key schema",
                 REVISIONS + "followsKeyOfRecreatedTable",
@@ -123,7 +114,7 @@ final class AuthorizationMutants {
                 REVISIONS + "deniesChangeThatLosesRaceWithNewTag",
                 "IAM-2/denied")
             .edit(
-                "table/lifecycle/TableFinder.java", "tables.guards().check(table, deadline);", ""),
+                "table/lifecycle/TableFinder.java", "context.authorize(table.definition())", "{}"),
         Mutant.ofEngine(
                 "authorization trusts that a table stays missing",
                 REVISIONS + "guardsTableThatAppearsAfterDecision",
@@ -148,16 +139,13 @@ final class AuthorizationMutants {
                 "IAM-2/denied")
             .edit(
                 "dynamodb/stream/StreamOperations.java",
-                "finder.checkGuard(table.definition(), deadline)",
+                "context.authorize(table.definition())",
                 "{}"),
         Mutant.ofEngine(
                 "authorization skips a sealed table's stream",
                 REVISIONS + "followsTagsOfStreamDuringDeletion",
                 "IAM-2/denied")
-            .edit(
-                "changelog/ChangeLogs.java",
-                "tables.guards().check(table.definition(), deadline)",
-                "{}"),
+            .edit("changelog/ChangeLogs.java", "context.authorize(table.definition())", "{}"),
         Mutant.ofEngine(
                 "authorization of all tables misses a Deny of one", ALL_TABLES, "IAM-2/all-tables")
             .edit("policy/AllTables.java", "Target.Principals.EVERYONE", "statement.target()"),

@@ -3,6 +3,7 @@ package io.stillpoint.engine.dynamodb.authorization;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.dynamodb.Access;
@@ -11,14 +12,12 @@ import io.stillpoint.engine.request.Caller;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.support.concurrent.Stages;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -116,16 +115,12 @@ public final class Authorizer {
     }
     Consumer<TableDefinition> guard =
         table -> dependents.forEach(each -> each.requireFor(table, global));
-    return (deadline, workers, body) -> {
-      if (undecided.isEmpty()) {
-        return tables.guards().around(deadline, guard, body);
-      }
-      // All accesses are decided before any part of a batch runs.
-      Runnable decideAll =
-          () -> withLatest(global, call, undecided, deadline).forEach(Evaluation::require);
-      return Stages.call(() -> CompletableFuture.runAsync(decideAll, workers))
-          .thenCompose(allowed -> tables.guards().around(deadline, guard, body));
-    };
+    return new Authorization(
+        guard,
+        undecided.isEmpty()
+            ? null
+            : deadline ->
+                withLatest(global, call, undecided, deadline).forEach(Evaluation::require));
   }
 
   private @Nullable TableDefinition cached(String account, Call call, Access access) {
@@ -142,7 +137,8 @@ public final class Authorizer {
   /** Prepares the evaluations of accesses, and reads each table's definition once. */
   private Stream<Evaluation> withLatest(
       GlobalContext global, Call call, List<Access> accesses, Deadline deadline) {
-    String account = global.caller().account();
+    // These lookups only supply the definitions to decide by.
+    CallContext context = CallContext.forBackground(global.caller().account(), deadline);
     Map<String, Optional<TableDefinition>> read = new HashMap<>();
     return accesses.stream()
         .map(
@@ -151,22 +147,18 @@ public final class Authorizer {
                   access.table() == null
                       ? Optional.empty()
                       : read.computeIfAbsent(
-                          access.table().name(), name -> latest(account, call, access, deadline));
+                          access.table().name(), name -> latest(call, access, context));
               return new Evaluation(global, access, table.orElse(null));
             });
   }
 
-  private Optional<TableDefinition> latest(
-      String account, Call call, Access access, Deadline deadline) {
+  private Optional<TableDefinition> latest(Call call, Access access, CallContext context) {
     try {
       if (call.isBlocking()) {
-        return finder.find(account, access, deadline);
+        return finder.find(access, context);
       }
-      String name = requireNonNull(access.table()).name();
-      TableHandle known = tables.validated(account, name);
-      TableHandle table =
-          known == null ? tables.open(account, name, deadline) : tables.reopen(known, deadline);
-      return Optional.of(table.definition());
+      return Optional.of(
+          tables.latest(requireNonNull(access.table()).name(), context).definition());
     } catch (ServiceException e) {
       if (e.type() != ErrorType.RESOURCE_NOT_FOUND) {
         throw e;

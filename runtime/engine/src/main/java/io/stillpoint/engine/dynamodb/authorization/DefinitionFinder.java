@@ -1,6 +1,6 @@
 package io.stillpoint.engine.dynamodb.authorization;
 
-import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.format.table.TableDefinition;
 import java.util.Optional;
@@ -9,8 +9,8 @@ import java.util.Optional;
 @FunctionalInterface
 public interface DefinitionFinder {
   /** For an engine that has only item operations. */
-  DefinitionFinder NONE = (account, access, deadline) -> Optional.empty();
+  DefinitionFinder NONE = (access, context) -> Optional.empty();
 
   /** Reads the latest definition that has an access's table or stream. Blocks. */
-  Optional<TableDefinition> find(String account, Access access, Deadline deadline);
+  Optional<TableDefinition> find(Access access, CallContext context);
 }

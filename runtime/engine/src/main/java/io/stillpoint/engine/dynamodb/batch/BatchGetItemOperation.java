@@ -36,10 +36,10 @@ public record BatchGetItemOperation(DataPlane engine) implements Operation {
             lookups.stream()
                 .map(ItemAccesses.of(request.returnConsumedCapacity())::batchGet)
                 .toList(),
-        (deadline, memory) ->
+        context ->
             engine
                 .reader()
-                .getBatch(caller.account(), lookups, memory, deadline)
+                .getBatch(lookups, context)
                 .thenApply(items -> response(request, items)));
   }
 

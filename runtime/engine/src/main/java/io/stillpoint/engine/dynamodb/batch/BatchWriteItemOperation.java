@@ -1,7 +1,7 @@
 package io.stillpoint.engine.dynamodb.batch;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.CollectionMetrics;
 import io.stillpoint.engine.dynamodb.DataPlane;
@@ -43,7 +43,7 @@ public record BatchWriteItemOperation(DataPlane engine) implements Operation {
             batches.stream()
                 .map(ItemAccesses.of(request.returnConsumedCapacity())::batchWrite)
                 .toList(),
-        (deadline, memory) -> run(caller.account(), request, batches, deadline));
+        context -> run(request, batches, context));
   }
 
   private static TableBatch toBatch(BatchWriteItem.Writes writes) {
@@ -58,24 +58,23 @@ public record BatchWriteItemOperation(DataPlane engine) implements Operation {
   }
 
   private CompletionStage<Bytes> run(
-      String account, BatchWriteItem request, List<TableBatch> batches, Deadline deadline) {
+      BatchWriteItem request, List<TableBatch> batches, CallContext context) {
     CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
     return engine
         .writer()
         .writeBatch(
-            account,
             batches,
             capacity.isRequested(),
             (table, write) -> capacity.addWrite(table, CapacityUnits.Access.WRITE, write),
-            deadline)
-        .thenCompose(results -> response(request, results, capacity, deadline));
+            context)
+        .thenCompose(results -> response(request, results, capacity, context));
   }
 
   private CompletionStage<Bytes> response(
       BatchWriteItem request,
       List<BatchResult> results,
       CapacityReport capacity,
-      Deadline deadline) {
+      CallContext context) {
     CollectionMetrics metrics = new CollectionMetrics(engine.collections());
     JsonWriter out = new JsonWriter().object().name("UnprocessedItems").object();
     for (BatchResult result : results) {
@@ -89,7 +88,7 @@ public record BatchWriteItemOperation(DataPlane engine) implements Operation {
     out.endObject();
     CompletionStage<Void> measured =
         request.returnItemCollectionMetrics() == ReturnItemCollectionMetrics.SIZE
-            ? metrics.measure(deadline).thenRun(() -> metrics.writeByTable(out))
+            ? metrics.measure(context).thenRun(() -> metrics.writeByTable(out))
             : CompletableFuture.completedFuture(null);
     return measured.thenApply(
         done -> {

@@ -6,6 +6,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Bulkhead;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
@@ -21,7 +22,6 @@ import io.stillpoint.engine.request.Response;
 import io.stillpoint.engine.time.RequestTimer;
 import io.stillpoint.engine.time.RequestTimer.Phase;
 import io.stillpoint.engine.time.RequestTimer.Span;
-import io.stillpoint.engine.time.RequestTimers;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.ThrottledException;
 import io.stillpoint.protocol.json.Json;
@@ -30,6 +30,7 @@ import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -83,7 +84,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
   private final Authorizer authorizer;
   private final RequestListener listener;
   private final SlowRequestLog slowLog;
-  private final RequestTimers timers;
+
   private final Quotas quotas;
   private final OperationRegistry operations;
   private final AdmissionController admission;
@@ -110,7 +111,6 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       Authorizer authorizer,
       RequestListener listener,
       SlowRequestLog slowLog,
-      RequestTimers timers,
       Quotas quotas,
       OperationRegistry operations,
       BackendDirectory backends,
@@ -123,7 +123,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
     this.authorizer = authorizer;
     this.listener = listener;
     this.slowLog = slowLog;
-    this.timers = timers;
+
     this.quotas = quotas;
     this.operations = operations;
     admission = new AdmissionController(backends, access, home, admissionPool);
@@ -310,15 +310,24 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
         return;
       }
       permits = entered;
-      Deadline deadline = timers.register(timer, timeout);
-      Supplier<CompletionStage<Bytes>> run = () -> call.run(deadline, responseMemory);
+      CallContext context =
+          CallContext.forRequest(
+              account(), Deadline.after(timeout), authorization.guard(), timer, responseMemory);
+      Consumer<Deadline> byLatest = authorization.byLatest();
       CompletionStage<Bytes> body =
-          authorization.run(deadline, workers, call.isBlocking() ? () -> runOnWorker(run) : run);
-      body.whenComplete(
-          (result, thrown) -> {
-            timers.remove(deadline);
-            finish(result, thrown);
-          });
+          byLatest == null
+              ? run(call, context)
+              : Stages.call(
+                      () ->
+                          CompletableFuture.runAsync(
+                              () -> byLatest.accept(context.deadline()), workers))
+                  .thenCompose(allowed -> run(call, context));
+      body.whenComplete(this::finish);
+    }
+
+    private CompletionStage<Bytes> run(Call call, CallContext context) {
+      Supplier<CompletionStage<Bytes>> run = () -> call.run(context);
+      return Stages.call(call.isBlocking() ? () -> runOnWorker(run) : run);
     }
 
     /** Runs a blocking call, all of whose time counts as the database's. */

@@ -1,7 +1,7 @@
 package io.stillpoint.engine.dynamodb.item;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.DataPlane;
@@ -16,7 +16,6 @@ import io.stillpoint.engine.request.Caller;
 import io.stillpoint.protocol.expression.Projection;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonWriter;
-import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.model.GetItem;
 import io.stillpoint.protocol.model.ReturnConsumedCapacity;
 import io.stillpoint.protocol.model.TableRef;
@@ -33,11 +32,10 @@ public record GetItemOperation(DataPlane engine) implements Operation {
     KeyLookup lookup =
         new KeyLookup(
             request.table(), List.of(request.key()), projection, request.consistentRead());
-    return new Get(engine.reader(), caller.account(), lookup, request.returnConsumedCapacity());
+    return new Get(engine.reader(), lookup, request.returnConsumedCapacity());
   }
 
-  private record Get(
-      ItemReader reader, String account, KeyLookup lookup, ReturnConsumedCapacity returnCapacity)
+  private record Get(ItemReader reader, KeyLookup lookup, ReturnConsumedCapacity returnCapacity)
       implements Call {
     @Override
     public List<TableRef> tables() {
@@ -50,8 +48,8 @@ public record GetItemOperation(DataPlane engine) implements Operation {
     }
 
     @Override
-    public CompletionStage<Bytes> run(Deadline deadline, MemoryBudget.Reservation memory) {
-      return reader.get(account, lookup, memory, deadline).thenApply(this::response);
+    public CompletionStage<Bytes> run(CallContext context) {
+      return reader.get(lookup, context).thenApply(this::response);
     }
 
     private Bytes response(List<ReadItem> items) {

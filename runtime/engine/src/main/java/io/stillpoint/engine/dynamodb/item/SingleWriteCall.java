@@ -1,7 +1,7 @@
 package io.stillpoint.engine.dynamodb.item;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.CollectionMetrics;
@@ -12,7 +12,6 @@ import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
 import io.stillpoint.engine.item.write.ItemAction;
 import io.stillpoint.engine.item.write.WriteResult;
 import io.stillpoint.protocol.json.JsonWriter;
-import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.model.ReturnConsumedCapacity;
 import io.stillpoint.protocol.model.ReturnItemCollectionMetrics;
 import io.stillpoint.protocol.model.ReturnValues;
@@ -27,8 +26,7 @@ import java.util.concurrent.CompletionStage;
  * Runs a parsed PutItem, UpdateItem or DeleteItem request and builds the response, which has the
  * same shape for all three.
  */
-record SingleWriteCall(DataPlane engine, String account, ItemAction action, WriteOptions options)
-    implements Call {
+record SingleWriteCall(DataPlane engine, ItemAction action, WriteOptions options) implements Call {
 
   @Override
   public List<TableRef> tables() {
@@ -42,14 +40,14 @@ record SingleWriteCall(DataPlane engine, String account, ItemAction action, Writ
   }
 
   @Override
-  public CompletionStage<Bytes> run(Deadline deadline, MemoryBudget.Reservation memory) {
+  public CompletionStage<Bytes> run(CallContext context) {
     return engine
         .writer()
-        .write(account, options.table(), action, needsOldImage(), deadline)
-        .thenCompose(result -> response(result, deadline));
+        .write(options.table(), action, needsOldImage(), context)
+        .thenCompose(result -> response(result, context));
   }
 
-  private CompletionStage<Bytes> response(WriteResult result, Deadline deadline) {
+  private CompletionStage<Bytes> response(WriteResult result, CallContext context) {
     JsonWriter out = new JsonWriter(64).object();
     StoredItem attributes = result.returned(options.returnValues());
     if (attributes != null) {
@@ -62,7 +60,7 @@ record SingleWriteCall(DataPlane engine, String account, ItemAction action, Writ
       CollectionMetrics metrics = new CollectionMetrics(engine.collections());
       metrics.add(options.table(), result);
       return metrics
-          .measure(deadline)
+          .measure(context)
           .thenApply(
               measured -> {
                 metrics.writeSingle(out);

@@ -26,7 +26,7 @@ public record SingleWriteOperations(DataPlane engine) {
     WriteOptions options = request.options();
     Precondition precondition = bindCondition(engine.binder(options.attributes()), options);
     PutAction action = new PutAction(StoredItem.of(request.item()), precondition);
-    return new SingleWriteCall(engine, caller.account(), action, options);
+    return new SingleWriteCall(engine, action, options);
   }
 
   /** Parses an UpdateItem request. */
@@ -41,7 +41,7 @@ public record SingleWriteOperations(DataPlane engine) {
       throw ServiceException.validation(UpdateAction.TOO_LARGE);
     }
     UpdateAction action = new UpdateAction(request.key(), program, precondition);
-    return new SingleWriteCall(engine, caller.account(), action, options);
+    return new SingleWriteCall(engine, action, options);
   }
 
   /** Parses a DeleteItem request. */
@@ -50,7 +50,7 @@ public record SingleWriteOperations(DataPlane engine) {
     WriteOptions options = request.options();
     Precondition precondition = bindCondition(engine.binder(options.attributes()), options);
     DeleteAction action = new DeleteAction(request.key(), precondition);
-    return new SingleWriteCall(engine, caller.account(), action, options);
+    return new SingleWriteCall(engine, action, options);
   }
 
   /** Binds the condition as the request's last expression, and rejects unused placeholders. */

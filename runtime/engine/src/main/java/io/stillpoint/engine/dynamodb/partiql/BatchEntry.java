@@ -10,6 +10,7 @@ import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.dynamodb.DataPlane;
@@ -82,10 +83,9 @@ final class BatchEntry {
     return Objects.requireNonNull(write, "write");
   }
 
-  CompletionStage<Void> plan(TableAccess access, String account, Deadline deadline) {
+  CompletionStage<Void> plan(TableAccess access, CallContext context) {
     return attempt(
-        () ->
-            access.validate(account, bound().table(), deadline, table -> plan(table.definition())));
+        () -> access.validate(bound().table(), context, table -> plan(table.definition())));
   }
 
   private void plan(TableDefinition table) {
@@ -103,17 +103,14 @@ final class BatchEntry {
   }
 
   CompletionStage<Void> execute(
-      DataPlane engine,
-      String account,
-      CapacityReport capacity,
-      SharedReservation memory,
-      Deadline deadline) {
+      DataPlane engine, CapacityReport capacity, SharedReservation memory, CallContext context) {
     return memory.withPart(
         part ->
             attempt(
                     () ->
-                        reserve(memory, part, deadline)
-                            .thenCompose(reserved -> run(engine, account, capacity, part, deadline))
+                        reserve(memory, part, context.deadline())
+                            .thenCompose(
+                                reserved -> run(engine, capacity, context.withMemory(part)))
                             .thenAccept(json -> item = json))
                 .thenRun(() -> part.resize(returnedBytes())));
   }
@@ -146,17 +143,13 @@ final class BatchEntry {
   }
 
   private CompletionStage<Bytes> run(
-      DataPlane engine,
-      String account,
-      CapacityReport capacity,
-      MemoryBudget.Reservation memory,
-      Deadline deadline) {
+      DataPlane engine, CapacityReport capacity, CallContext context) {
     PointRead read = this.read;
     return read == null
-        ? write().execute(engine.writer(), account, capacity, deadline)
+        ? write().execute(engine.writer(), capacity, context)
         : engine
             .reader()
-            .get(account, read.lookup(), memory, deadline)
+            .get(read.lookup(), context)
             .thenApply(items -> read.result(items.get(0), capacity));
   }
 

@@ -1,8 +1,8 @@
 package io.stillpoint.engine.dynamodb.partiql;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.FanOut;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.DataPlane;
@@ -15,7 +15,6 @@ import io.stillpoint.engine.request.Caller;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonWriter;
-import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.model.BatchExecuteStatement;
 import io.stillpoint.protocol.model.StatementRequest;
 import io.stillpoint.protocol.partiql.StatementCache;
@@ -46,10 +45,8 @@ public record BatchExecuteStatementOperation(
         new StatementCall.Multiple(
             entries.stream().map(BatchEntry::statement).filter(Objects::nonNull).toList(),
             RequestContext.EMPTY,
-            (deadline, memory) ->
-                plan(caller.account(), entries, deadline)
-                    .thenCompose(
-                        planned -> run(caller.account(), entries, capacity, memory, deadline)));
+            context ->
+                plan(entries, context).thenCompose(planned -> run(entries, capacity, context)));
     if (call.mixesReadsAndWrites()) {
       throw ServiceException.validation(
           "Read and write requests together in the same batch is not supported.");
@@ -63,10 +60,10 @@ public record BatchExecuteStatementOperation(
   }
 
   /** Plans one table's statements in order, so that only the first has to look the table up. */
-  private CompletionStage<?> plan(String account, List<BatchEntry> entries, Deadline deadline) {
+  private CompletionStage<?> plan(List<BatchEntry> entries, CallContext context) {
     return fanOut.map(
         List.copyOf(byTable(entries).values()),
-        ofTable -> Stages.inOrder(ofTable, entry -> entry.plan(access, account, deadline)));
+        ofTable -> Stages.inOrder(ofTable, entry -> entry.plan(access, context)));
   }
 
   private static Map<String, List<BatchEntry>> byTable(List<BatchEntry> entries) {
@@ -78,18 +75,15 @@ public record BatchExecuteStatementOperation(
   }
 
   private CompletionStage<Bytes> run(
-      String account,
-      List<BatchEntry> entries,
-      CapacityReport capacity,
-      MemoryBudget.Reservation memory,
-      Deadline deadline) {
+      List<BatchEntry> entries, CapacityReport capacity, CallContext context) {
 
     KeyValidation.checkDistinct(
         entries.stream().map(BatchEntry::address).filter(Objects::nonNull).toList(),
         KeyValidation.DUPLICATE_KEYS);
-    SharedReservation shared = new SharedReservation(memory, new ReadOffloader(access.workers()));
+    SharedReservation shared =
+        new SharedReservation(context.memory(), new ReadOffloader(access.workers()));
     Function<BatchEntry, CompletionStage<Void>> execute =
-        entry -> entry.execute(engine, account, capacity, shared, deadline);
+        entry -> entry.execute(engine, capacity, shared, context);
     CompletionStage<?> executed =
         entries.stream().anyMatch(BatchEntry::isRead)
             ? engine.reader().readConcurrently(entries, execute)
@@ -98,7 +92,7 @@ public record BatchExecuteStatementOperation(
         done -> {
           JsonWriter out = new JsonWriter().object().name("Responses").array();
           entries.forEach(entry -> entry.writeTo(out));
-          memory.resize(out.length());
+          context.memory().resize(out.length());
           capacity.orderBy(byTable(entries).keySet());
           capacity.writeArray(out.endArray());
           return out.endObject().toBytes();

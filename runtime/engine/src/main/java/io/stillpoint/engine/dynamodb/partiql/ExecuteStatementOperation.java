@@ -1,7 +1,7 @@
 package io.stillpoint.engine.dynamodb.partiql;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
@@ -12,7 +12,6 @@ import io.stillpoint.engine.request.Caller;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonWriter;
-import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.model.ExecuteStatement;
 import io.stillpoint.protocol.partiql.BoundStatement;
 import io.stillpoint.protocol.partiql.StatementCache;
@@ -32,14 +31,12 @@ public record ExecuteStatementOperation(DataPlane engine, TableAccess access, St
     if (request.nextToken() != null && !statement.isSelect()) {
       throw NextToken.invalid();
     }
-    return new Execution(
-        engine, access, caller.account(), request, statement, new AtomicReference<>());
+    return new Execution(engine, access, request, statement, new AtomicReference<>());
   }
 
   private record Execution(
       DataPlane engine,
       TableAccess access,
-      String account,
       ExecuteStatement request,
       BoundStatement statement,
       AtomicReference<StatementPlan> running)
@@ -61,10 +58,10 @@ public record ExecuteStatementOperation(DataPlane engine, TableAccess access, St
     }
 
     @Override
-    public CompletionStage<Bytes> run(Deadline deadline, MemoryBudget.Reservation memory) {
+    public CompletionStage<Bytes> run(CallContext context) {
       return access
-          .plan(account, statement.table(), deadline, table -> plan(table.definition()))
-          .thenCompose(plan -> execute(plan, deadline, memory));
+          .plan(statement.table(), context, table -> plan(table.definition()))
+          .thenCompose(plan -> execute(plan, context));
     }
 
     private StatementPlan plan(TableDefinition table) {
@@ -75,21 +72,20 @@ public record ExecuteStatementOperation(DataPlane engine, TableAccess access, St
       return read == null ? new PagedSelect(statement, table) : read;
     }
 
-    private CompletionStage<Bytes> execute(
-        StatementPlan plan, Deadline deadline, MemoryBudget.Reservation memory) {
+    private CompletionStage<Bytes> execute(StatementPlan plan, CallContext context) {
       running.set(plan);
       CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
       if (plan instanceof PointWrite write) {
         return write
-            .execute(engine.writer(), account, capacity, deadline)
+            .execute(engine.writer(), capacity, context)
             .thenApply(item -> response(item, capacity));
       } else if (plan instanceof PointRead read) {
         return engine
             .reader()
-            .get(account, read.lookup(), memory, deadline)
+            .get(read.lookup(), context)
             .thenApply(items -> response(read.result(items.get(0), capacity), capacity));
       }
-      return ((PagedSelect) plan).read(engine.ranges(), account, request, memory, deadline);
+      return ((PagedSelect) plan).read(engine.ranges(), request, context);
     }
 
     /** Builds the response for a statement that yields one item's JSON, or null. */

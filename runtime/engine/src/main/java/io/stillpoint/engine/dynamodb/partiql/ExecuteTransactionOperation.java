@@ -1,7 +1,7 @@
 package io.stillpoint.engine.dynamodb.partiql;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.DataPlane;
@@ -20,7 +20,6 @@ import io.stillpoint.protocol.error.TransactionCanceledException;
 import io.stillpoint.protocol.error.TransactionCanceledException.Reason;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonWriter;
-import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.model.ExecuteTransaction;
 import io.stillpoint.protocol.model.ReturnValues;
 import io.stillpoint.protocol.model.StatementRequest;
@@ -56,13 +55,11 @@ public record ExecuteTransactionOperation(
         new StatementCall.Multiple(
             statements,
             ItemContexts.of(ConditionKeys.ENCLOSING_OPERATION, "ExecuteTransaction"),
-            (deadline, memory) ->
+            context ->
                 statements.get(0).isSelect()
-                    ? read(caller.account(), request, statements, memory, deadline)
-                    : plan(caller.account(), statements, PointWrite::of, deadline)
-                        .thenCompose(
-                            writes ->
-                                write(caller.account(), request, statements, writes, deadline)));
+                    ? read(request, statements, context)
+                    : plan(statements, PointWrite::of, context)
+                        .thenCompose(writes -> write(request, statements, writes, context)));
     if (call.mixesReadsAndWrites()) {
       throw ServiceException.validation(
           "ExecuteTransaction API does not support both read and write operations in the same request.");
@@ -87,22 +84,16 @@ public record ExecuteTransactionOperation(
   }
 
   private CompletionStage<Bytes> read(
-      String account,
-      ExecuteTransaction request,
-      List<BoundStatement> statements,
-      MemoryBudget.Reservation memory,
-      Deadline deadline) {
+      ExecuteTransaction request, List<BoundStatement> statements, CallContext context) {
     return plan(
-            account,
             statements,
             (statement, table) -> PointRead.require(statement, table, "ExecuteTransaction"),
-            deadline)
+            context)
         .thenCompose(
             reads ->
                 engine
                     .reader()
-                    .getTransaction(
-                        account, reads.stream().map(PointRead::lookup).toList(), memory, deadline)
+                    .getTransaction(reads.stream().map(PointRead::lookup).toList(), context)
                     .thenApply(items -> response(request, reads, items)));
   }
 
@@ -128,11 +119,10 @@ public record ExecuteTransactionOperation(
   }
 
   private CompletionStage<Bytes> write(
-      String account,
       ExecuteTransaction request,
       List<BoundStatement> statements,
       List<PointWrite> writes,
-      Deadline deadline) {
+      CallContext context) {
     List<Transaction.Step> steps =
         writes.stream().map(write -> new Transaction.Step(write.table(), write.action())).toList();
     String token = request.clientRequestToken();
@@ -147,7 +137,7 @@ public record ExecuteTransactionOperation(
     Transaction transaction = new Transaction(steps, token, digest, capacity.isRequested());
     return engine
         .transactions()
-        .write(account, transaction, deadline)
+        .write(transaction, context)
         .thenApply(
             result -> {
               capacity.addTransaction(transaction, result);
@@ -158,10 +148,9 @@ public record ExecuteTransactionOperation(
   }
 
   private <T> CompletionStage<List<T>> plan(
-      String account,
       List<BoundStatement> statements,
       BiFunction<BoundStatement, TableDefinition, T> planner,
-      Deadline deadline) {
+      CallContext context) {
     List<T> plans = new ArrayList<>();
     CompletionStage<?> planned =
         Stages.inOrder(
@@ -169,9 +158,8 @@ public record ExecuteTransactionOperation(
             statement ->
                 access
                     .plan(
-                        account,
                         statement.table(),
-                        deadline,
+                        context,
                         table -> planner.apply(statement, table.definition()))
                     .thenAccept(plans::add));
     return Stages.recover(

@@ -3,7 +3,7 @@ package io.stillpoint.engine.dynamodb.partiql;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.dynamodb.ItemContexts;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.item.read.ItemPage;
@@ -19,7 +19,6 @@ import io.stillpoint.protocol.expression.Condition;
 import io.stillpoint.protocol.expression.KeyConditions;
 import io.stillpoint.protocol.expression.Projection;
 import io.stillpoint.protocol.json.JsonWriter;
-import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.model.ExecuteStatement;
 import io.stillpoint.protocol.partiql.BoundStatement;
 import io.stillpoint.protocol.partiql.QueryPlanner;
@@ -91,19 +90,14 @@ final class PagedSelect implements StatementPlan {
   }
 
   /** Reads the page that a request asks for, and returns the response. */
-  CompletionStage<Bytes> read(
-      RangeReader reader,
-      String account,
-      ExecuteStatement request,
-      MemoryBudget.Reservation memory,
-      Deadline deadline) {
+  CompletionStage<Bytes> read(RangeReader reader, ExecuteStatement request, CallContext context) {
     NextToken next = NextToken.decode(request.nextToken(), statement);
     if (next.query() >= Math.max(1, queries.size())) {
       throw NextToken.invalid();
     }
     ResultPage result = new ResultPage(request, next);
     return Stages.recover(
-            Stages.loop(() -> result.readNext(reader, account, memory, deadline)),
+            Stages.loop(() -> result.readNext(reader, context)),
             failure -> {
               // The page ends early. If it failed, every retry would pay for the same queries
               // again.
@@ -130,8 +124,7 @@ final class PagedSelect implements StatementPlan {
     }
 
     /** Runs the next query or the scan, and yields whether to run another query. */
-    CompletionStage<Boolean> readNext(
-        RangeReader reader, String account, MemoryBudget.Reservation memory, Deadline deadline) {
+    CompletionStage<Boolean> readNext(RangeReader reader, CallContext context) {
       PageSpec spec =
           new PageSpec(
               select.table(),
@@ -144,9 +137,8 @@ final class PagedSelect implements StatementPlan {
               requireNonNull(next).startKey());
       CompletionStage<ItemPage> read =
           queries.isEmpty()
-              ? reader.scan(account, spec, null, memory, deadline)
-              : reader.query(
-                  account, spec, queries.get(next.query()), descending, memory, deadline);
+              ? reader.scan(spec, null, context)
+              : reader.query(spec, queries.get(next.query()), descending, context);
       return read.thenApply(
           page -> {
             requireNonNull(page.items()).forEach(item -> out.raw(item.requireJson()));
@@ -159,7 +151,7 @@ final class PagedSelect implements StatementPlan {
                 && next.startKey() == null
                 && limit > 0
                 && bytes < MAX_PAGE_BYTES
-                && out.length() < memory.bytes();
+                && out.length() < context.memory().bytes();
           });
     }
 

@@ -3,7 +3,7 @@ package io.stillpoint.engine.dynamodb.partiql;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.dynamodb.ItemContexts;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
@@ -110,15 +110,9 @@ record PointWrite(TableRef table, ItemAction action, ReturnValues returning)
    * Commits the write. Returns the JSON that the RETURNING clause selects, or null if there is
    * none.
    */
-  CompletionStage<Bytes> execute(
-      ItemWriter writer, String account, CapacityReport capacity, Deadline deadline) {
+  CompletionStage<Bytes> execute(ItemWriter writer, CapacityReport capacity, CallContext context) {
     return writer
-        .write(
-            account,
-            table,
-            action,
-            returning == ReturnValues.ALL_OLD || capacity.isRequested(),
-            deadline)
+        .write(table, action, returning == ReturnValues.ALL_OLD || capacity.isRequested(), context)
         .thenApply(
             result -> {
               capacity.addWrite(table, CapacityUnits.Access.WRITE, result);

@@ -1,11 +1,10 @@
 package io.stillpoint.engine.dynamodb.partiql;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.policy.RequestContext;
-import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.protocol.partiql.BoundStatement;
 import java.util.ArrayList;
@@ -52,8 +51,8 @@ interface StatementCall extends Call {
     }
 
     @Override
-    public CompletionStage<Bytes> run(Deadline deadline, MemoryBudget.Reservation memory) {
-      return body.run(deadline, memory);
+    public CompletionStage<Bytes> run(CallContext context) {
+      return body.run(context);
     }
   }
 }

@@ -47,10 +47,10 @@ public record QueryOperation(DataPlane engine) implements Operation {
     return Call.of(
         List.of(request.table()),
         () -> List.of(ItemAccesses.of(request.returnConsumedCapacity()).query(spec, keys)),
-        (deadline, memory) ->
+        context ->
             engine
                 .ranges()
-                .query(caller.account(), spec, keys, descending, memory, deadline)
+                .query(spec, keys, descending, context)
                 .thenApply(page -> PageResponse.of(spec, page, request.returnConsumedCapacity())));
   }
 }

@@ -42,10 +42,10 @@ public record ScanOperation(DataPlane engine) implements Operation {
     return Call.of(
         List.of(request.table()),
         () -> List.of(ItemAccesses.of(request.returnConsumedCapacity()).scan(spec)),
-        (deadline, memory) ->
+        context ->
             engine
                 .ranges()
-                .scan(caller.account(), spec, segment, memory, deadline)
+                .scan(spec, segment, context)
                 .thenApply(page -> PageResponse.of(spec, page, request.returnConsumedCapacity())));
   }
 }

@@ -54,13 +54,17 @@ public record SearchVectorsOperation(DataPlane engine) implements Operation {
     return Call.of(
         List.of(request.table()),
         () -> List.of(Access.index("SearchVectors", spec.table(), spec.indexName())),
-        (deadline, memory) ->
+        context ->
             engine
                 .ranges()
-                .search(caller.account(), spec, memory, deadline)
+                .search(spec, context)
                 .thenApply(
                     result ->
-                        response(result, projection, request.returnConsumedCapacity(), memory)));
+                        response(
+                            result,
+                            projection,
+                            request.returnConsumedCapacity(),
+                            context.memory())));
   }
 
   private static Bytes response(

@@ -4,6 +4,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.deployment.Metadata;
@@ -200,7 +201,10 @@ public final class Quotas {
     for (TableHandle table : List.copyOf(throttled.values())) {
       throttled.remove(table.id());
       try {
-        tables.reopen(table, Deadline.after(RELOAD_TIMEOUT));
+        tables.latest(
+            table.definition().name(),
+            CallContext.forBackground(
+                table.definition().account(), Deadline.after(RELOAD_TIMEOUT)));
       } catch (StorageException | ServiceException e) {
         LOG.debug("Cannot reload the table '{}': {}", table.definition().name(), e.getMessage());
       }

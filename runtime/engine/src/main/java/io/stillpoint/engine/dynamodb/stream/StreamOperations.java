@@ -1,7 +1,7 @@
 package io.stillpoint.engine.dynamodb.stream;
 
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableInfo;
@@ -72,8 +72,7 @@ public record StreamOperations(
     Predicate<String> visible = listings.visibleTo(caller, access);
     return Call.control(
         access,
-        (deadline, memory) ->
-            StreamResponses.list(list(caller, visible, request, deadline), request.limit()));
+        context -> StreamResponses.list(list(caller, visible, request, context), request.limit()));
   }
 
   /**
@@ -81,13 +80,12 @@ public record StreamOperations(
    * tables. The result exceeds the request's limit if another page follows.
    */
   private List<StreamRef> list(
-      Caller caller, Predicate<String> visible, ListStreams request, Deadline deadline) {
+      Caller caller, Predicate<String> visible, ListStreams request, CallContext context) {
     StreamRef start = request.exclusiveStart();
     TableRef only = request.table();
-    Optional<TableInfo> named =
-        only == null ? Optional.empty() : finder.find(caller.account(), only, deadline);
+    Optional<TableInfo> named = only == null ? Optional.empty() : finder.find(only, context);
     Stream<TableInfo> tables =
-        only == null ? tablesFrom(caller, visible, start, deadline) : named.stream();
+        only == null ? tablesFrom(caller, visible, start, context) : named.stream();
     Predicate<StreamRef> isAfterStart = ref -> start == null || ORDER.compare(ref, start) > 0;
     NavigableSet<StreamRef> found = new TreeSet<>(ORDER);
     tables
@@ -110,11 +108,11 @@ public record StreamOperations(
 
   /** Looks up the caller's tables lazily, beginning with the table of {@code start}, if any. */
   private Stream<TableInfo> tablesFrom(
-      Caller caller, Predicate<String> visible, @Nullable StreamRef start, Deadline deadline) {
-    return registry.listAll(deadline).stream()
+      Caller caller, Predicate<String> visible, @Nullable StreamRef start, CallContext context) {
+    return registry.listAll(context.deadline()).stream()
         .filter(row -> row.account().equals(caller.account()) && visible.test(row.name()))
         .filter(row -> start == null || row.name().compareTo(start.table().name()) >= 0)
-        .flatMap(row -> finder.find(row, deadline).stream());
+        .flatMap(row -> finder.find(row, context.deadline()).stream());
   }
 
   private Stream<StreamRef> streamsOf(TableInfo table) {
@@ -128,8 +126,8 @@ public record StreamOperations(
     StreamRef ref = request.stream();
     return Call.blocking(
         Access.stream("DescribeStream", ref),
-        (deadline, memory) -> {
-          TableInfo table = find(caller.account(), ref, deadline);
+        context -> {
+          TableInfo table = find(ref, context);
           StreamDefinition stream = StreamReader.find(table.definition(), ref, now());
           // Empty if the update in progress adds the stream.
           Optional<StreamDefinition> beforeUpdate =
@@ -139,8 +137,7 @@ public record StreamOperations(
           // The instance may not have applied a pending update, and then has no log to read.
           boolean addedByPendingUpdate = beforeUpdate.isEmpty() && table.isPending();
           boolean readable = table.status() != TableStatus.CREATING && !addedByPendingUpdate;
-          LogHead.Span span =
-              readable ? read(caller.account(), ref, deadline, StreamReader::span) : null;
+          LogHead.Span span = readable ? read(ref, context, StreamReader::span) : null;
           StreamStatus status =
               span == null || beforeUpdate.isEmpty()
                   ? StreamStatus.ENABLING
@@ -168,10 +165,9 @@ public record StreamOperations(
     GetShardIterator request = GetShardIterator.from(body);
     return Call.blocking(
         Access.stream("GetShardIterator", request.stream()),
-        (deadline, memory) -> {
+        context -> {
           ShardIterator iterator =
-              read(
-                  caller.account(), request.stream(), deadline, reader -> reader.iterator(request));
+              read(request.stream(), context, reader -> reader.iterator(request));
           return new JsonWriter()
               .object()
               .member("ShardIterator", iterator.encode())
@@ -185,28 +181,26 @@ public record StreamOperations(
     StreamRef ref = request.iterator().stream();
     return Call.blocking(
         Access.stream("GetRecords", ref),
-        (deadline, memory) -> {
+        context -> {
           // The reader reserves only once the stream is open: polls that wait for a slow instance
           // must not use up the budget.
           Function<StreamReader, StreamReader.Records> page =
-              reader -> reader.read(request.iterator(), request.limit(), memory);
-          return StreamResponses.records(
-              read(caller.account(), ref, deadline, page), settings.current().region());
+              reader -> reader.read(request.iterator(), request.limit(), context.memory());
+          return StreamResponses.records(read(ref, context, page), settings.current().region());
         });
   }
 
   /** Reads a stream from its table or, if that is deleted, from the log that was saved. */
-  public <T> T read(
-      String account, StreamRef ref, Deadline deadline, Function<StreamReader, T> call) {
+  public <T> T read(StreamRef ref, CallContext context, Function<StreamReader, T> call) {
     Function<ChangeLog, T> onLog = log -> call.apply(new StreamReader(log, logs.sequencer(), ref));
     try {
-      return logs.withLog(account, ref.table(), deadline, onLog);
+      return logs.withLog(ref.table(), context, onLog);
     } catch (ServiceException e) {
       if (e.type() != ErrorType.RESOURCE_NOT_FOUND) {
         throw e;
       }
       return deleted.withLog(
-          findDeleted(account, ref, deadline).orElseThrow(() -> e), deadline, onLog);
+          findDeleted(ref, context).orElseThrow(() -> e), context.deadline(), onLog);
     }
   }
 
@@ -215,20 +209,20 @@ public record StreamOperations(
    *
    * @throws ServiceException RESOURCE_NOT_FOUND if there is none
    */
-  public TableInfo find(String account, StreamRef ref, Deadline deadline) {
-    return findIfPresent(account, ref, deadline).orElseThrow(() -> StreamReader.notFound(ref));
+  public TableInfo find(StreamRef ref, CallContext context) {
+    return findIfPresent(ref, context).orElseThrow(() -> StreamReader.notFound(ref));
   }
 
-  public Optional<TableInfo> findIfPresent(String account, StreamRef ref, Deadline deadline) {
+  public Optional<TableInfo> findIfPresent(StreamRef ref, CallContext context) {
     return finder
-        .findWithPending(account, ref.table(), deadline)
+        .findWithPending(ref.table(), context)
         .filter(table -> streamsOf(table).anyMatch(stream -> stream.label().equals(ref.label())))
-        .or(() -> findDeleted(account, ref, deadline));
+        .or(() -> findDeleted(ref, context));
   }
 
-  private Optional<TableInfo> findDeleted(String account, StreamRef ref, Deadline deadline) {
-    Optional<TableInfo> found = deleted.find(account, ref);
-    found.ifPresent(table -> finder.checkGuard(table.definition(), deadline));
+  private Optional<TableInfo> findDeleted(StreamRef ref, CallContext context) {
+    Optional<TableInfo> found = deleted.find(context.account(), ref);
+    found.ifPresent(table -> context.authorize(table.definition()));
     return found;
   }
 

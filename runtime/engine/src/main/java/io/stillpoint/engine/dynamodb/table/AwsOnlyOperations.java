@@ -1,7 +1,7 @@
 package io.stillpoint.engine.dynamodb.table;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
@@ -24,7 +24,7 @@ public record AwsOnlyOperations(TableOperations tables) {
 
   @FunctionalInterface
   private interface Handler {
-    Bytes run(String account, AwsOnlyRequest request, Deadline deadline);
+    Bytes run(AwsOnlyRequest request, CallContext context);
   }
 
   /** Returns the operations by API name. */
@@ -51,14 +51,14 @@ public record AwsOnlyOperations(TableOperations tables) {
         rejected("PutResourcePolicy", RESOURCE));
   }
 
-  private Bytes describeKinesis(String account, AwsOnlyRequest request, Deadline deadline) {
-    TableInfo table = tables.find(account, request.table(), deadline);
+  private Bytes describeKinesis(AwsOnlyRequest request, CallContext context) {
+    TableInfo table = tables.find(request.table(), context);
     JsonWriter out = new JsonWriter().object().member(TABLE, table.name());
     return out.name("KinesisDataStreamDestinations").array().endArray().endObject().toBytes();
   }
 
-  private Bytes describeInsights(String account, AwsOnlyRequest request, Deadline deadline) {
-    TableInfo table = tables.find(account, request.table(), deadline);
+  private Bytes describeInsights(AwsOnlyRequest request, CallContext context) {
+    TableInfo table = tables.find(request.table(), context);
     String index = request.indexName();
     if (index != null && table.definition().index(index).isEmpty()) {
       throw new ServiceException(
@@ -73,20 +73,20 @@ public record AwsOnlyOperations(TableOperations tables) {
     return out.member("ContributorInsightsStatus", "DISABLED").endObject().toBytes();
   }
 
-  private Bytes updateInsights(String account, AwsOnlyRequest request, Deadline deadline) {
+  private Bytes updateInsights(AwsOnlyRequest request, CallContext context) {
     if (!"DISABLE".equals(request.action())) {
       throw unsupported("UpdateContributorInsights with an action other than DISABLE");
     }
-    return describeInsights(account, request, deadline);
+    return describeInsights(request, context);
   }
 
-  private Bytes getPolicy(String account, AwsOnlyRequest request, Deadline deadline) {
-    tables.find(account, request.table(), deadline);
+  private Bytes getPolicy(AwsOnlyRequest request, CallContext context) {
+    tables.find(request.table(), context);
     throw noPolicy(request);
   }
 
-  private Bytes deletePolicy(String account, AwsOnlyRequest request, Deadline deadline) {
-    tables.find(account, request.table(), deadline);
+  private Bytes deletePolicy(AwsOnlyRequest request, CallContext context) {
+    tables.find(request.table(), context);
     if (request.expectedRevision() != null) {
       throw noPolicy(request);
     }
@@ -112,7 +112,7 @@ public record AwsOnlyOperations(TableOperations tables) {
         name,
         (caller, json) -> {
           AwsOnlyRequest.checkListing(json);
-          return Call.control(Access.account(name), (deadline, memory) -> response);
+          return Call.control(Access.account(name), context -> response);
         });
   }
 
@@ -121,7 +121,7 @@ public record AwsOnlyOperations(TableOperations tables) {
     return operation(
         name,
         tableMember,
-        (account, request, deadline) -> {
+        (request, context) -> {
           throw new ServiceException(
               type, "Global table with name: '" + request.table().name() + "' does not exist.");
         });
@@ -131,7 +131,7 @@ public record AwsOnlyOperations(TableOperations tables) {
     return operation(
         name,
         tableMember,
-        (account, request, deadline) -> {
+        (request, context) -> {
           throw unsupported(name);
         });
   }
@@ -144,8 +144,7 @@ public record AwsOnlyOperations(TableOperations tables) {
           AwsOnlyRequest request = AwsOnlyRequest.from(json, tableMember);
           String index = name.endsWith("ContributorInsights") ? request.indexName() : null;
           return Call.control(
-              Access.index(name, request.table(), index),
-              (deadline, memory) -> handler.run(caller.account(), request, deadline));
+              Access.index(name, request.table(), index), context -> handler.run(request, context));
         });
   }
 }

@@ -11,6 +11,7 @@ import io.stillpoint.engine.admin.Tables;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -241,7 +242,9 @@ public final class TableAdmin implements Tables {
   public String describeJson(String account, String name) {
     try {
       return operations
-          .describeTable(account, new TableRequest(TableRef.of(name)), Deadline.after(TIMEOUT))
+          .describeTable(
+              new TableRequest(TableRef.of(name)),
+              CallContext.forBackground(account, Deadline.after(TIMEOUT)))
           .utf8();
     } catch (StorageException | ServiceException e) {
       throw new AdminException(Throwables.message(e));
@@ -255,7 +258,9 @@ public final class TableAdmin implements Tables {
             "table:list",
             () ->
                 finder
-                    .findWithPending(account, TableRef.of(name), Deadline.after(TIMEOUT))
+                    .findWithPending(
+                        TableRef.of(name),
+                        CallContext.forBackground(account, Deadline.after(TIMEOUT)))
                     .orElseThrow(() -> AdminException.tableNotFound(account, name)));
     TableDefinition definition = table.definition();
     ChangeLogSettings log = ChangeLogSettings.of(definition);

@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.PlacementRules;
 import io.stillpoint.engine.catalog.TableDirectory;
@@ -134,13 +135,13 @@ public final class TableOperations {
   }
 
   /** Creates a table and describes it with the status CREATING. */
-  public Bytes createTable(String account, CreateTable request, Deadline deadline) {
+  public Bytes createTable(CreateTable request, CallContext context) {
     String name = request.table().name();
-    String instance = place(name, null, deadline);
+    String instance = place(name, null, context.deadline());
     TableDefinition definition =
-        withStreamAndTags(define(account, request, transitionDueAt(instance)), request);
+        withStreamAndTags(define(context.account(), request, transitionDueAt(instance)), request);
 
-    control.lifecycle().create(definition, instance, deadline);
+    control.lifecycle().create(definition, instance, context.deadline());
     TableInfo created = new TableInfo(definition, TableStatus.CREATING, 0, instance);
     return description("TableDescription", awaitIfInstant(created), NO_ITEMS);
   }
@@ -263,23 +264,23 @@ public final class TableOperations {
   }
 
   /** Describes a table in any status. The sizes may be cached. */
-  public Bytes describeTable(String account, TableRequest request, Deadline deadline) {
-    TableInfo table = find(account, request.table(), deadline);
+  public Bytes describeTable(TableRequest request, CallContext context) {
+    TableInfo table = find(request.table(), context);
     return description("Table", table, sizes(table));
   }
 
   /** Returns one page of the table names that the caller may see. */
-  public Bytes listTables(Caller caller, ListTables request, Deadline deadline) {
+  public Bytes listTables(Caller caller, ListTables request, CallContext context) {
     String start =
         request.exclusiveStartTableName() == null ? "" : request.exclusiveStartTableName();
     Predicate<String> visible = visibleTo(caller, LIST_TABLES);
-    List<String> creating = finder.namesBeingCreated(caller.account(), deadline);
+    List<String> creating = finder.namesBeingCreated(caller.account(), context.deadline());
     // Table names are ASCII, so this is the order of the registry.
     NavigableSet<String> names = new TreeSet<>();
     String after = start;
     while (names.size() <= request.limit()) {
       List<TableRegistration> read =
-          registry.list(caller.account(), after, LIST_PAGE_SIZE, deadline);
+          registry.list(caller.account(), after, LIST_PAGE_SIZE, context.deadline());
       read.stream().map(TableRegistration::name).filter(visible).forEach(names::add);
       if (read.size() < LIST_PAGE_SIZE) {
         break;
@@ -301,8 +302,8 @@ public final class TableOperations {
   }
 
   /** Updates a table and describes it, usually as UPDATING. A new index is backfilled later. */
-  public Bytes updateTable(String account, UpdateTable request, Deadline deadline) {
-    TableInfo updated = alter(account, request, deadline);
+  public Bytes updateTable(UpdateTable request, CallContext context) {
+    TableInfo updated = alter(request, context);
     return description("TableDescription", awaitIfInstant(updated), sizes(updated));
   }
 
@@ -323,24 +324,24 @@ public final class TableOperations {
    *
    * @throws ServiceException RESOURCE_NOT_FOUND if the table does not exist
    */
-  public TableInfo alter(String account, TableChange change, Deadline deadline) {
+  public TableInfo alter(TableChange change, CallContext context) {
     // After a concurrent change, validate the request against the new definition.
     return Retry.on(StaleRevisionException.class)
         .call(
-            deadline,
+            context.deadline(),
             () ->
                 control
                     .lifecycle()
-                    .update(awaitPreviousChange(account, change, deadline), change, deadline));
+                    .update(awaitPreviousChange(change, context), change, context.deadline()));
   }
 
   /** Waits on behalf of a client that may have been told that the previous change was done. */
-  private TableInfo awaitPreviousChange(String account, TableChange change, Deadline deadline) {
+  private TableInfo awaitPreviousChange(TableChange change, CallContext context) {
     TableInfo table;
     do {
-      table = find(account, change.table(), deadline);
+      table = find(change.table(), context);
     } while (table.isPending()
-        && deadline.remainingNanos() > ALTER_RESERVE.toNanos()
+        && context.deadline().remainingNanos() > ALTER_RESERVE.toNanos()
         && Wait.pause(PENDING_POLL));
     return table;
   }
@@ -351,13 +352,13 @@ public final class TableOperations {
   }
 
   /** Deletes a table and describes it with the status DELETING, also on a repeated request. */
-  public Bytes deleteTable(String account, TableRequest request, Deadline deadline) {
+  public Bytes deleteTable(TableRequest request, CallContext context) {
     // After a concurrent change the table may be protected, so validate again.
     return Retry.on(StaleRevisionException.class)
-        .call(deadline, () -> delete(find(account, request.table(), deadline), deadline));
+        .call(context.deadline(), () -> delete(find(request.table(), context), context));
   }
 
-  private Bytes delete(TableInfo table, Deadline deadline) {
+  private Bytes delete(TableInfo table, CallContext context) {
     switch (table.status()) {
       case CREATING -> {
         // Without a due time, a job is filling the table. If that job is gone, the table would
@@ -370,7 +371,7 @@ public final class TableOperations {
       case DELETING -> {
         // A database restore can bring back a sealed table without its intent.
         if (table.definition().status() != TableStatus.DELETING
-            || new TableIntents(metadata).isActive(table.definition().id(), deadline)) {
+            || new TableIntents(metadata).isActive(table.definition().id(), context.deadline())) {
           return description("TableDescription", awaitIfInstant(table), sizes(table));
         }
       }
@@ -417,30 +418,23 @@ public final class TableOperations {
    *
    * @throws ServiceException RESOURCE_NOT_FOUND if it does not exist
    */
-  public TableInfo find(String account, TableRef ref, Deadline deadline) {
-    return findIfPresent(account, ref, deadline)
-        .orElseThrow(() -> TableDirectory.notFound(ref.name()));
+  public TableInfo find(TableRef ref, CallContext context) {
+    return findIfPresent(ref, context).orElseThrow(() -> TableDirectory.notFound(ref.name()));
   }
 
   /** Like {@link #find}, but returns empty if the table does not exist. */
-  public Optional<TableInfo> findIfPresent(String account, TableRef ref, Deadline deadline) {
-    return finder.findWithPending(account, ref, deadline);
+  public Optional<TableInfo> findIfPresent(TableRef ref, CallContext context) {
+    return finder.findWithPending(ref, context);
   }
 
   /** Implements {@link DefinitionFinder}. */
-  public Optional<TableDefinition> findDefinition(
-      String account, Access access, Deadline deadline) {
+  public Optional<TableDefinition> findDefinition(Access access, CallContext context) {
     StreamRef stream = access.streamRef();
     Optional<TableInfo> table =
         stream == null
-            ? findIfPresent(account, Objects.requireNonNull(access.table()), deadline)
-            : streams().findIfPresent(account, stream, deadline);
+            ? findIfPresent(Objects.requireNonNull(access.table()), context)
+            : streams().findIfPresent(stream, context);
     return table.map(TableInfo::definition);
-  }
-
-  /** Authorizes the running request for a definition that {@link #find} did not supply. */
-  public void checkGuard(TableDefinition table, Deadline deadline) {
-    finder.checkGuard(table, deadline);
   }
 
   /** See {@link Listings#visibleTo}. */

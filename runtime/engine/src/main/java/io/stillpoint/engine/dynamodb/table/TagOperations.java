@@ -1,7 +1,7 @@
 package io.stillpoint.engine.dynamodb.table;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.changelog.stream.StreamReader;
@@ -35,13 +35,13 @@ public record TagOperations(TableOperations tables) {
   private static final int MAX_BYTES = 10 * 1024;
 
   /** Lists all tags of a table or stream in key order. */
-  public Bytes list(String account, ListTagsOfResource request, Deadline deadline) {
+  public Bytes list(ListTagsOfResource request, CallContext context) {
     StreamRef stream = request.stream();
     Supplier<TableInfo> owner =
         () ->
             stream == null
-                ? tables.find(account, request.table(), deadline)
-                : tables.streams().find(account, stream, deadline);
+                ? tables.find(request.table(), context)
+                : tables.streams().find(stream, context);
     Map<String, String> tags =
         onResource(
             request.table(), stream, () -> tags(owner.get().definition(), stream, tables.now()));
@@ -52,8 +52,8 @@ public record TagOperations(TableOperations tables) {
   }
 
   /** Adds or removes tags atomically. The table's status does not change. */
-  public Bytes change(String account, TagChange request, Deadline deadline) {
-    onResource(request.table(), request.stream(), () -> tables.alter(account, request, deadline));
+  public Bytes change(TagChange request, CallContext context) {
+    onResource(request.table(), request.stream(), () -> tables.alter(request, context));
     // DynamoDB sends no body for an operation without an output shape.
     return Bytes.EMPTY;
   }

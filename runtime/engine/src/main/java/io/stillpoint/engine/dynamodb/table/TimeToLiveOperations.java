@@ -3,6 +3,7 @@ package io.stillpoint.engine.dynamodb.table;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.format.table.RestoreSummary;
@@ -27,8 +28,8 @@ public record TimeToLiveOperations(TableOperations tables) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /** Reports ENABLING until the backfill is complete. Disabling takes effect at once. */
-  public Bytes describe(String account, TableRequest request, Deadline deadline) {
-    Optional<TimeToLive> ttl = find(account, request.table(), deadline);
+  public Bytes describe(TableRequest request, CallContext context) {
+    Optional<TimeToLive> ttl = find(request.table(), context);
     JsonWriter out = new JsonWriter().object().name("TimeToLiveDescription").object();
     out.member("AttributeName", ttl.map(TimeToLive::attribute).orElse(null));
     out.member(
@@ -38,10 +39,10 @@ public record TimeToLiveOperations(TableOperations tables) {
   }
 
   /** Enables or disables TTL. After disabling, no further item expires. */
-  public Bytes update(String account, UpdateTimeToLive request, Deadline deadline) {
-    TableInfo updated = tables.awaitIfInstant(tables.alter(account, request, deadline));
+  public Bytes update(UpdateTimeToLive request, CallContext context) {
+    TableInfo updated = tables.awaitIfInstant(tables.alter(request, context));
     if (request.enabled() && !updated.isPending()) {
-      awaitBackfill(account, request.table(), deadline);
+      awaitBackfill(request.table(), context);
     }
     JsonWriter out = new JsonWriter().object().name("TimeToLiveSpecification").object();
     out.member("AttributeName", request.attributeName()).member("Enabled", request.enabled());
@@ -75,18 +76,18 @@ public record TimeToLiveOperations(TableOperations tables) {
   }
 
   /** Waits briefly, because applications expect a new table to report ENABLED straight away. */
-  private void awaitBackfill(String account, TableRef ref, Deadline deadline) {
+  private void awaitBackfill(TableRef ref, CallContext context) {
     try {
       Wait.until(
           Deadline.after(BACKFILL_WAIT),
           POLL_INTERVAL,
-          () -> find(account, ref, deadline).filter(TimeToLive::backfilling).isEmpty());
+          () -> find(ref, context).filter(TimeToLive::backfilling).isEmpty());
     } catch (StorageException | ServiceException e) {
       // The setting is already stored, so the request must succeed.
     }
   }
 
-  private Optional<TimeToLive> find(String account, TableRef ref, Deadline deadline) {
-    return tables.find(account, ref, deadline).definition().setting(TimeToLive.SETTING);
+  private Optional<TimeToLive> find(TableRef ref, CallContext context) {
+    return tables.find(ref, context).definition().setting(TimeToLive.SETTING);
   }
 }

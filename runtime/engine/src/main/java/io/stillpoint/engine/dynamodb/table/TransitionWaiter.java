@@ -2,6 +2,7 @@ package io.stillpoint.engine.dynamodb.table;
 
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.table.lifecycle.TableFinder;
 import io.stillpoint.format.table.IndexStatus;
@@ -56,7 +57,9 @@ record TransitionWaiter(TableFinder finder) {
 
   private Optional<TableInfo> read(TableDefinition table) {
     return finder
-        .findWithPending(table.account(), TableRef.of(table.name()), Deadline.after(READ_TIMEOUT))
+        .findWithPending(
+            TableRef.of(table.name()),
+            CallContext.forBackground(table.account(), Deadline.after(READ_TIMEOUT)))
         .filter(found -> found.definition().id().equals(table.id()));
   }
 

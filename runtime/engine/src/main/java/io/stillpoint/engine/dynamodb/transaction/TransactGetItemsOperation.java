@@ -30,10 +30,10 @@ public record TransactGetItemsOperation(DataPlane engine) implements Operation {
     return Call.of(
         lookups.stream().map(KeyLookup::table).distinct().toList(),
         () -> lookups.stream().map(accesses::get).toList(),
-        (deadline, memory) ->
+        context ->
             engine
                 .reader()
-                .getTransaction(caller.account(), lookups, memory, deadline)
+                .getTransaction(lookups, context)
                 .thenApply(items -> response(request, items)));
   }
 

@@ -1,7 +1,7 @@
 package io.stillpoint.engine.dynamodb.transaction;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.CollectionMetrics;
 import io.stillpoint.engine.dynamodb.DataPlane;
@@ -63,11 +63,11 @@ public record TransactWriteItemsOperation(DataPlane engine) implements Operation
                 .flatMap(
                     step -> accesses.write(step.table(), step.action(), ReturnValues.NONE).stream())
                 .toList(),
-        (deadline, memory) ->
+        context ->
             engine
                 .transactions()
-                .write(caller.account(), transaction, deadline)
-                .thenCompose(result -> response(request, transaction, result, deadline)));
+                .write(transaction, context)
+                .thenCompose(result -> response(request, transaction, result, context)));
   }
 
   private ItemAction bind(TransactWriteItems.Action action) {
@@ -89,7 +89,7 @@ public record TransactWriteItemsOperation(DataPlane engine) implements Operation
       TransactWriteItems request,
       Transaction transaction,
       Transaction.Result result,
-      Deadline deadline) {
+      CallContext context) {
     CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
     capacity.addTransaction(transaction, result);
     CollectionMetrics metrics = new CollectionMetrics(engine.collections());
@@ -106,7 +106,7 @@ public record TransactWriteItemsOperation(DataPlane engine) implements Operation
     JsonWriter out = new JsonWriter().object();
     capacity.writeArray(out);
     return metrics
-        .measure(deadline)
+        .measure(context)
         .thenApply(
             measured -> {
               if (!metrics.isEmpty()) {

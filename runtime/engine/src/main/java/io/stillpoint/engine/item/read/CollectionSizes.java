@@ -16,6 +16,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.FanOut;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.format.table.IndexDefinition;
@@ -63,12 +64,13 @@ public final class CollectionSizes {
   }
 
   /** Returns the DynamoDB size in bytes of each collection, or empty where it is unknown. */
-  public CompletionStage<List<OptionalLong>> estimate(List<Key> keys, Deadline deadline) {
-    return fanOut.map(keys, key -> estimate(key.table(), key.partition(), deadline));
+  public CompletionStage<List<OptionalLong>> estimate(List<Key> keys, CallContext context) {
+    return fanOut.map(keys, key -> estimate(key.table(), key.partition(), context));
   }
 
   private CompletionStage<OptionalLong> estimate(
-      TableDefinition table, Bytes partition, Deadline deadline) {
+      TableDefinition table, Bytes partition, CallContext context) {
+    Deadline deadline = context.deadline();
     Collection collection = new Collection(table.id(), partition);
     long now = System.nanoTime();
     Estimate cached = estimates.getIfPresent(collection);
@@ -79,9 +81,8 @@ public final class CollectionSizes {
     Deadline limit = new Deadline(now + Math.min(TIMEOUT.toNanos(), deadline.remainingNanos()));
     return access
         .withTable(
-            table.account(),
             TableRef.of(table.name()),
-            limit,
+            context.withDeadline(limit),
             (handle, storage) -> sum(handle, partition, storage, limit))
         .handle(
             (sum, failure) -> {

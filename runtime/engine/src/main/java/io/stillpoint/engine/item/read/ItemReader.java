@@ -10,6 +10,7 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.engine.backend.FanOut;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.protocol.error.ServiceException;
@@ -67,12 +68,12 @@ public final class ItemReader {
   /**
    * Reads a few keys.
    *
-   * @param memory empty for a single key, or with room for an item of the maximum size per key. It
-   *     grows if the items' JSON is longer
+   * @param context its reservation is empty for a single key, or has room for an item of the
+   *     maximum size per key. The reservation grows if the items' JSON is longer
    * @return the results for the first key and as many others as there is memory for, in order
    */
-  public CompletionStage<List<ReadItem>> get(
-      String account, KeyLookup lookup, MemoryBudget.Reservation memory, Deadline deadline) {
+  public CompletionStage<List<ReadItem>> get(KeyLookup lookup, CallContext context) {
+    MemoryBudget.Reservation memory = context.memory();
     long earlierBytes =
         Math.max(0, memory.bytes() - lookup.keys().size() * MemoryBudget.MAX_ITEM_BYTES);
     TableAccess.Callback<List<Entry>> read =
@@ -80,7 +81,7 @@ public final class ItemReader {
           List<ReadKey> keys = lookup.encode(table);
           meter.admitItems(table, lookup.keys());
           return storage
-              .readEach(List.of(table.at()), keys, lookup.consistent(), deadline)
+              .readEach(List.of(table.at()), keys, lookup.consistent(), context.deadline())
               .thenApply(entries -> coveredPrefix(entries, memory, earlierBytes))
               .thenApply(
                   entries -> {
@@ -91,7 +92,7 @@ public final class ItemReader {
                   });
         };
     return access
-        .withTable(account, lookup.table(), deadline, read)
+        .withTable(lookup.table(), context, read)
         .thenCompose(entries -> offloader.process(entries, () -> lookup.project(entries)));
   }
 
@@ -115,17 +116,17 @@ public final class ItemReader {
    * Reads as many keys as fit in 16 MB and in the memory budget, without isolation between them. A
    * retryable failure skips the rest of its table, and is thrown only if no key was read.
    *
-   * @param memory grows to cover the results; the caller closes it
+   * @param context its reservation grows to cover the results
    * @return for each lookup, the results for a prefix of its keys; the remaining keys are
    *     unprocessed
    */
   public CompletionStage<List<List<ReadItem>>> getBatch(
-      String account, List<KeyLookup> lookups, MemoryBudget.Reservation memory, Deadline deadline) {
-    BatchRead batch = new BatchRead(account, memory, deadline);
+      List<KeyLookup> lookups, CallContext context) {
+    BatchRead batch = new BatchRead(context);
     return fanOut
-        .map(lookups, lookup -> access.validate(account, lookup.table(), deadline, lookup::encode))
+        .map(lookups, lookup -> access.validate(lookup.table(), context, lookup::encode))
         .thenCompose(valid -> readConcurrently(lookups, batch::readTable))
-        .thenApply(results -> batch.requireProgress(results, memory));
+        .thenApply(results -> batch.requireProgress(results, context.memory()));
   }
 
   /**
@@ -143,17 +144,15 @@ public final class ItemReader {
    * own pace, so a table that hangs does not cost the others their results.
    */
   private final class BatchRead {
-    private final String account;
+    private final CallContext context;
     private final SharedReservation memory;
-    private final Deadline deadline;
     private volatile @Nullable RuntimeException failure;
     private int keysRead;
     private long itemBytes;
 
-    BatchRead(String account, MemoryBudget.Reservation memory, Deadline deadline) {
-      this.account = account;
-      this.memory = new SharedReservation(memory, offloader);
-      this.deadline = deadline;
+    BatchRead(CallContext context) {
+      this.context = context;
+      memory = new SharedReservation(context.memory(), offloader);
     }
 
     CompletionStage<List<ReadItem>> readTable(KeyLookup lookup) {
@@ -174,7 +173,7 @@ public final class ItemReader {
         return Stages.completed(false);
       }
       return memory
-          .growForItems(part, wanted, deadline)
+          .growForItems(part, wanted, context.deadline())
           .thenCompose(
               count ->
                   count == 0
@@ -196,7 +195,7 @@ public final class ItemReader {
         KeyLookup slice, List<ReadItem> items, MemoryBudget.Reservation part) {
       // Release the memory of the keys that the limiter has not allowed.
       part.resize(jsonBytes(items) + slice.keys().size() * MemoryBudget.MAX_ITEM_BYTES);
-      return get(account, slice, part, deadline).thenApply(read -> collect(read, items));
+      return get(slice, context.withMemory(part)).thenApply(read -> collect(read, items));
     }
 
     private static long jsonBytes(List<ReadItem> items) {
@@ -238,19 +237,20 @@ public final class ItemReader {
    * Reads items from tables on one instance in a single atomic, strongly consistent read.
    *
    * @param lookups each with exactly one key
-   * @param memory grows to cover the results; the caller closes it
+   * @param context its reservation grows to cover the results
    * @return one result per lookup, in order. Fails with {@link TransactionCanceledException} if a
    *     lookup does not match its table's schema, or is throttled
    */
   public CompletionStage<List<ReadItem>> getTransaction(
-      String account, List<KeyLookup> lookups, MemoryBudget.Reservation memory, Deadline deadline) {
+      List<KeyLookup> lookups, CallContext context) {
+    MemoryBudget.Reservation memory = context.memory();
     List<TableRef> refs = lookups.stream().map(KeyLookup::table).toList();
     TableAccess.MultiTableCallback<List<Entry>> read =
         (tables, storage) -> {
           List<ReadKey> keys = encode(lookups, tables);
           tables.values().forEach(table -> admit(table, lookups));
           List<TableRevision> revisions = tables.values().stream().map(TableHandle::at).toList();
-          return readAtomically(revisions, keys, storage, memory, deadline)
+          return readAtomically(revisions, keys, storage, memory, context.deadline())
               .thenApply(
                   entries -> {
                     for (int i = 0; i < entries.size(); i++) {
@@ -264,7 +264,7 @@ public final class ItemReader {
                   });
         };
     return access
-        .withTables(account, refs, deadline, read)
+        .withTables(refs, context, read)
         .thenCompose(
             entries -> {
               addItemSizes(0, entries);

@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StorageException;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.SortRange;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.index.IndexKeys;
@@ -22,7 +22,6 @@ import io.stillpoint.protocol.expression.ExpressionKind;
 import io.stillpoint.protocol.expression.KeyCondition;
 import io.stillpoint.protocol.expression.KeyConditions;
 import io.stillpoint.protocol.expression.RangeCondition;
-import io.stillpoint.protocol.memory.MemoryBudget;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -32,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * Executes queries and scans on tables and indexes, one page per call, and vector searches.
  * Thread-safe.
  *
- * <p>All methods grow the given memory reservation to cover the page; the caller closes it. They do
- * not block. The stages fail with {@link ServiceException} for invalid parameters or a missing or
- * unavailable table, and {@link StorageException} if the backend fails.
+ * <p>All methods grow the context's reservation to cover the page. They do not block. The stages
+ * fail with {@link ServiceException} for invalid parameters or a missing or unavailable table, and
+ * {@link StorageException} if the backend fails.
  */
 public final class RangeReader {
   private final TableAccess access;
@@ -52,16 +51,10 @@ public final class RangeReader {
 
   /** Reads a page of one partition, in ascending or descending sort key order. */
   public CompletionStage<ItemPage> query(
-      String account,
-      PageSpec spec,
-      KeyConditions keys,
-      boolean descending,
-      MemoryBudget.Reservation memory,
-      Deadline deadline) {
+      PageSpec spec, KeyConditions keys, boolean descending, CallContext context) {
     return access.withTable(
-        account,
         spec.table(),
-        deadline,
+        context,
         (table, storage) -> {
           ReadSource source = ReadSource.of(table, spec.indexName(), spec.consistent(), "Query");
           PaginationKeys.checkFirstAttribute(source, spec.startKey());
@@ -75,7 +68,9 @@ public final class RangeReader {
           PageReader reader = new PageReader(source, spec, storage, offloader, limiter);
           requireProjectedFilter(source, spec.filter());
           meter.admitPage(table, source.index(), condition.partition());
-          return reader.read(range, memory, deadline).thenApply(page -> charge(table, page, spec));
+          return reader
+              .read(range, context.memory(), context.deadline())
+              .thenApply(page -> charge(table, page, spec));
         });
   }
 
@@ -85,15 +80,10 @@ public final class RangeReader {
    * @param segment the segment of a parallel scan, or null to scan everything
    */
   public CompletionStage<ItemPage> scan(
-      String account,
-      PageSpec spec,
-      KeyRange.@Nullable Segment segment,
-      MemoryBudget.Reservation memory,
-      Deadline deadline) {
+      PageSpec spec, KeyRange.@Nullable Segment segment, CallContext context) {
     return access.withTable(
-        account,
         spec.table(),
-        deadline,
+        context,
         (table, storage) -> {
           ReadSource source = ReadSource.of(table, spec.indexName(), spec.consistent(), "Scan");
           ScanOrderMarker marker =
@@ -102,7 +92,7 @@ public final class RangeReader {
           PageReader reader = new PageReader(source, spec, storage, offloader, limiter);
           meter.admitPage(table, source.index(), List.of());
           return reader
-              .read(range, memory, deadline)
+              .read(range, context.memory(), context.deadline())
               .thenApply(page -> marker.mark(charge(table, page, spec)));
         });
   }
@@ -111,11 +101,11 @@ public final class RangeReader {
    * Finds the entries of a vector index that are nearest to a vector. Reads all entries that the
    * search covers, and fails if the time does not suffice.
    */
-  public CompletionStage<SearchResult> search(
-      String account, SearchSpec spec, MemoryBudget.Reservation memory, Deadline deadline) {
-    VectorSearch search = new VectorSearch(spec, searches, offloader, memory, deadline);
+  public CompletionStage<SearchResult> search(SearchSpec spec, CallContext context) {
+    VectorSearch search =
+        new VectorSearch(spec, searches, offloader, context.memory(), context.deadline());
     return access
-        .withTable(account, spec.table(), deadline, search::run)
+        .withTable(spec.table(), context, search::run)
         .whenComplete((done, failure) -> search.close())
         .thenApplyAsync(done -> search.result(), access.workers());
   }

@@ -5,9 +5,9 @@ import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.FanOut;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.item.write.ItemAction.Context;
@@ -66,14 +66,13 @@ public final class ItemWriter {
    *     OutcomeUnknownException} the write may have been applied
    */
   public CompletionStage<WriteResult> write(
-      String account, TableRef ref, ItemAction action, boolean wantsOld, Deadline deadline) {
+      TableRef ref, ItemAction action, boolean wantsOld, CallContext context) {
     return access.writeTable(
-        account,
         ref,
-        deadline,
+        context,
         (table, storage) -> {
           ItemWrite write = ItemWrite.validated(table, action, Context.SINGLE, wantsOld);
-          return commit(storage, List.of(write), /* keysPerRead= */ 1, deadline)
+          return commit(storage, List.of(write), /* keysPerRead= */ 1, context)
               .thenApply(results -> results.get(0));
         });
   }
@@ -87,13 +86,12 @@ public final class ItemWriter {
    * @return one result per batch, in order
    */
   public CompletionStage<List<BatchResult>> writeBatch(
-      String account,
       List<TableBatch> batches,
       boolean wantsOld,
       BiConsumer<TableRef, WriteResult> onApplied,
-      Deadline deadline) {
+      CallContext context) {
     int totalActions = batches.stream().mapToInt(batch -> batch.actions().size()).sum();
-    BatchWrite write = new BatchWrite(account, totalActions, wantsOld, onApplied, deadline);
+    BatchWrite write = new BatchWrite(totalActions, wantsOld, onApplied, context);
     // Applying a table's actions validates them, which is early enough if there is only one table.
     List<TableBatch> validatedFirst = batches.size() == 1 ? List.of() : batches;
     return fanOut
@@ -101,34 +99,30 @@ public final class ItemWriter {
             validatedFirst,
             batch ->
                 access.validate(
-                    account,
-                    batch.table(),
-                    deadline,
-                    table -> validate(table, batch.actions(), wantsOld)))
+                    batch.table(), context, table -> validate(table, batch.actions(), wantsOld)))
         .thenCompose(valid -> fanOut.map(batches, write::apply))
         .thenApply(write::requireProgress);
   }
 
   /** One call of {@link #writeBatch}. */
   private final class BatchWrite {
-    private final String account;
+
     private final int totalActions;
     private final boolean wantsOld;
     private final BiConsumer<TableRef, WriteResult> onApplied;
-    private final Deadline deadline;
+    private final CallContext context;
     private volatile @Nullable RuntimeException lastRefusal;
 
     BatchWrite(
-        String account,
         int totalActions,
         boolean wantsOld,
         BiConsumer<TableRef, WriteResult> onApplied,
-        Deadline deadline) {
-      this.account = account;
+        CallContext context) {
+
       this.totalActions = totalActions;
       this.wantsOld = wantsOld;
       this.onApplied = onApplied;
-      this.deadline = deadline;
+      this.context = context;
     }
 
     CompletionStage<BatchResult> apply(TableBatch batch) {
@@ -146,11 +140,10 @@ public final class ItemWriter {
           Math.max(1, MemoryBudget.MAX_KEYS_PER_READ * actions.size() / Math.max(1, totalActions));
       CompletionStage<List<WriteResult>> committed =
           access.writeTable(
-              account,
               result.table(),
-              deadline,
+              context,
               (table, storage) ->
-                  commit(storage, validate(table, actions, wantsOld), keysPerRead, deadline));
+                  commit(storage, validate(table, actions, wantsOld), keysPerRead, context));
       return Stages.recover(
           committed.thenAccept(
               applied -> {
@@ -204,9 +197,9 @@ public final class ItemWriter {
   }
 
   private CompletionStage<List<WriteResult>> commit(
-      StorageEngine storage, List<ItemWrite> writes, int keysPerRead, Deadline deadline) {
+      StorageEngine storage, List<ItemWrite> writes, int keysPerRead, CallContext context) {
     return Stages.recover(
-        committer.writePrefix(storage, writes, keysPerRead, deadline),
+        committer.writePrefix(storage, writes, keysPerRead, context),
         failure -> {
           throw failure instanceof ActionsFailedException failed ? failed.first() : failure;
         });

@@ -1,8 +1,8 @@
 package io.stillpoint.engine.item.write;
 
 import io.stillpoint.api.error.OutcomeUnknownException;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.support.concurrent.Stages;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record MeteredCommitter(WriteCommitter committer, WriteMeter meter) {
   /** Commits the writes that precede the first throttled one, and fails if there are none. */
   CompletionStage<List<WriteResult>> writePrefix(
-      StorageEngine storage, List<ItemWrite> writes, int keysPerRead, Deadline deadline) {
+      StorageEngine storage, List<ItemWrite> writes, int keysPerRead, CallContext context) {
     List<ItemWrite> admitted = new ArrayList<>(writes.size());
     for (ItemWrite write : writes) {
       ServiceException error = meter.check(write.table(), write.action());
@@ -34,7 +34,7 @@ record MeteredCommitter(WriteCommitter committer, WriteMeter meter) {
       }
       admitted.add(reserve(write, false));
     }
-    return commit(storage, admitted, false, null, keysPerRead, deadline);
+    return commit(storage, admitted, false, null, keysPerRead, context);
   }
 
   /** Commits all writes of a transaction, or none if one is throttled. */
@@ -42,7 +42,7 @@ record MeteredCommitter(WriteCommitter committer, WriteMeter meter) {
       StorageEngine storage,
       List<ItemWrite> writes,
       @Nullable IdempotencyGuard token,
-      Deadline deadline) {
+      CallContext context) {
     SortedMap<Integer, ServiceException> errors = new TreeMap<>();
     for (int i = 0; i < writes.size(); i++) {
       ServiceException error = meter.check(writes.get(i).table(), writes.get(i).action());
@@ -57,7 +57,7 @@ record MeteredCommitter(WriteCommitter committer, WriteMeter meter) {
             true,
             token,
             MemoryBudget.MAX_KEYS_PER_READ,
-            deadline)
+            context)
         : failed(errors);
   }
 
@@ -79,9 +79,9 @@ record MeteredCommitter(WriteCommitter committer, WriteMeter meter) {
       boolean transactional,
       @Nullable IdempotencyGuard token,
       int keysPerRead,
-      Deadline deadline) {
+      CallContext context) {
     return committer
-        .write(storage, writes, token, keysPerRead, deadline)
+        .write(storage, writes, token, keysPerRead, context)
         .whenComplete(
             (results, thrown) -> {
               Throwable failure = Stages.unwrap(thrown);

@@ -13,6 +13,7 @@ import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BatchSizers;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.protocol.error.ServiceException;
@@ -111,9 +112,8 @@ public final class TokenSweeper {
       Deadline deadline = Deadline.after(PAGE_TIMEOUT);
       next =
           access.withTableBlocking(
-              table.account(),
               TableRef.of(table.name()),
-              deadline,
+              CallContext.forBackground(table.account(), deadline),
               (handle, storage) -> {
                 BatchSizer pages =
                     sizers.get(handle.instance(), handle.id(), "sweep tokens", PAGE_ENTRIES);

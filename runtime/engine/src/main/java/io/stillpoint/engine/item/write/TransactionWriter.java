@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TransactionAffinity;
@@ -66,24 +66,23 @@ public final class TransactionWriter {
    *     token was used for another request; or with {@link StorageException}. After {@link
    *     OutcomeUnknownException} the transaction may have been applied
    */
-  public CompletionStage<Transaction.Result> write(
-      String account, Transaction transaction, Deadline deadline) {
+  public CompletionStage<Transaction.Result> write(Transaction transaction, CallContext context) {
     return access.writeTables(
-        account,
         transaction.tables(),
-        deadline,
+        context,
         (tables, storage) -> {
           List<ItemWrite> writes = validate(transaction, tables);
-          IdempotencyGuard token = guard(account, transaction, tables);
+          IdempotencyGuard token = guard(context.account(), transaction, tables);
           CompletionStage<Transaction.Result> committed =
               recordAffinity(tables)
-                  .thenCompose(recorded -> commit(writes, token, storage, deadline));
+                  .thenCompose(recorded -> commit(writes, token, storage, context));
           return Stages.recover(
               committed,
               failure -> {
                 if (failure instanceof IdempotencyGuard.AlreadyAppliedException) {
                   IdempotencyGuard used = requireNonNull(token);
-                  return used.requireDurable(storage, deadline).thenApply(durable -> used.replay());
+                  return used.requireDurable(storage, context.deadline())
+                      .thenApply(durable -> used.replay());
                 }
                 throw translate(failure, writes.size());
               });
@@ -158,10 +157,10 @@ public final class TransactionWriter {
       List<ItemWrite> writes,
       @Nullable IdempotencyGuard token,
       StorageEngine storage,
-      Deadline deadline) {
+      CallContext context) {
     return Stages.recover(
         committer
-            .writeAll(storage, writes, token, deadline)
+            .writeAll(storage, writes, token, context)
             .<Transaction.Result>thenApply(Transaction.Applied::new),
         failure -> {
           if (token != null
@@ -169,7 +168,7 @@ public final class TransactionWriter {
                   || failure instanceof LimitExceededException)) {
             // The request may have failed only because it has already been applied.
             return token
-                .requireUnused(storage, deadline)
+                .requireUnused(storage, context.deadline())
                 .thenCompose(unused -> CompletableFuture.failedStage(failure));
           }
           throw failure;

@@ -2,10 +2,9 @@ package io.stillpoint.engine.item.write;
 
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.StaleRevisionException;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableHandle;
-import io.stillpoint.engine.time.RequestTimers;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.support.concurrent.ExpiryTimer;
@@ -27,7 +26,6 @@ public final class WriteCommitter {
   private final ExpiryTimer expiry = new ExpiryTimer(this::failExpired);
   private final MemoryBudget budget = MemoryBudget.forWrites();
   private final Executor workers;
-  private final RequestTimers timers;
 
   /**
    * Creates a committer.
@@ -36,12 +34,7 @@ public final class WriteCommitter {
    *     task, its exception fails the writes, which were not applied
    */
   public WriteCommitter(Executor workers) {
-    this(workers, new RequestTimers());
-  }
 
-  /** Creates a committer that also reports to the timers of requests. */
-  public WriteCommitter(Executor workers, RequestTimers timers) {
-    this.timers = timers;
     this.workers = workers;
   }
 
@@ -60,7 +53,7 @@ public final class WriteCommitter {
       List<ItemWrite> writes,
       @Nullable IdempotencyGuard token,
       int keysPerRead,
-      Deadline deadline) {
+      CallContext context) {
     requireNotPaused(writes);
     PendingWrite write =
         new PendingWrite(
@@ -68,8 +61,8 @@ public final class WriteCommitter {
             limitOldItems(writes, keysPerRead),
             token,
             keysPerRead,
-            deadline,
-            timers.of(deadline));
+            context.deadline(),
+            context.timer());
     if (queues.add(write)) {
       run(new CombinedWrite(write));
     } else {

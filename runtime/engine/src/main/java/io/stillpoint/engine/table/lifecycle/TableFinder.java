@@ -2,18 +2,17 @@ package io.stillpoint.engine.table.lifecycle;
 
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.NeedsRecoveryException;
 import io.stillpoint.engine.catalog.TableDirectory;
-import io.stillpoint.engine.catalog.TableGuards;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableIntent.Kind;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.time.Countdown;
-import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.TableRef;
@@ -25,8 +24,8 @@ import java.util.stream.Stream;
 /**
  * Finds tables in any status for the operations that describe or change them. Unlike {@link
  * TableDirectory}, it always reads the current definition from the instance. A table that its
- * instance has not created yet, or has already dropped, is described by its intent. A lookup by
- * name applies the {@link TableGuards}. Thread-safe.
+ * instance has not created yet, or has already dropped, is described by its intent. The context
+ * {@linkplain CallContext#authorize authorizes} what a lookup by name finds. Thread-safe.
  */
 public final class TableFinder {
   private final NameRegistry registry;
@@ -40,22 +39,18 @@ public final class TableFinder {
   }
 
   /**
-   * Like {@link #find(String, TableRef, Deadline)}, but also shows an update or deletion that the
+   * Like {@link #find(TableRef, CallContext)}, but also shows an update or deletion that the
    * instance has not applied yet.
    */
-  public Optional<TableInfo> findWithPending(String account, TableRef ref, Deadline deadline) {
-    return guarded(findPending(account, ref, Attempt.within(deadline).deadline()), deadline)
-        .or(() -> find(account, ref, deadline));
+  public Optional<TableInfo> findWithPending(TableRef ref, CallContext context) {
+    Deadline limit = Attempt.within(context.deadline()).deadline();
+    return authorized(findPending(context.account(), ref, limit), context)
+        .or(() -> find(ref, context));
   }
 
-  private Optional<TableInfo> guarded(Optional<TableInfo> found, Deadline deadline) {
-    found.ifPresent(table -> checkGuard(table.definition(), deadline));
+  private static Optional<TableInfo> authorized(Optional<TableInfo> found, CallContext context) {
+    found.ifPresent(table -> context.authorize(table.definition()));
     return found;
-  }
-
-  /** Applies the {@link TableGuards} to a definition, which may be that of a deleted table. */
-  public void checkGuard(TableDefinition table, Deadline deadline) {
-    tables.guards().check(table, deadline);
   }
 
   private Optional<TableInfo> findPending(String account, TableRef ref, Deadline deadline) {
@@ -113,8 +108,8 @@ public final class TableFinder {
   }
 
   /** Returns the named table, or empty if the account has no such table. */
-  public Optional<TableInfo> find(String account, TableRef ref, Deadline deadline) {
-    return guarded(findStored(account, ref, deadline), deadline);
+  public Optional<TableInfo> find(TableRef ref, CallContext context) {
+    return authorized(findStored(context.account(), ref, context.deadline()), context);
   }
 
   private Optional<TableInfo> findStored(String account, TableRef ref, Deadline deadline) {

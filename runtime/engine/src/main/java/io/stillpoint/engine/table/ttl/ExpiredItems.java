@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.engine.backend.BatchSizers;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.index.ExpiryIndex;
@@ -109,9 +110,8 @@ final class ExpiredItems {
   private Page read(KeyRange range, int limit, boolean consistent) {
     Deadline deadline = Deadline.after(TIMEOUT);
     return access.withTableBlocking(
-        target.account(),
         ref,
-        deadline,
+        CallContext.forBackground(target.account(), deadline),
         (table, storage) -> {
           RangeRequest request =
               new RangeRequest(
@@ -147,10 +147,9 @@ final class ExpiredItems {
             .toList();
     Stages.await(
         writer.writeBatch(
-            target.account(),
             List.of(new ItemWriter.TableBatch(ref, actions)),
             false,
             (table, write) -> {},
-            Deadline.after(TIMEOUT)));
+            CallContext.forBackground(target.account(), Deadline.after(TIMEOUT))));
   }
 }

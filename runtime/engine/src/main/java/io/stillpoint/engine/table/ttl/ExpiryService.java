@@ -1,8 +1,8 @@
 package io.stillpoint.engine.table.ttl;
 
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Bulkhead;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
@@ -152,10 +152,11 @@ public final class ExpiryService implements AutoCloseable {
     }
 
     private TableHandle open(ExpiryTarget target) {
-      Deadline deadline = TableData.defaultDeadline();
-      TableHandle cached = tables.open(target.account(), target.name(), deadline);
+      CallContext context =
+          CallContext.forBackground(target.account(), TableData.defaultDeadline());
+      TableHandle cached = tables.resolve(target.name(), context);
       // Another server may have enabled TTL since this one cached the definition.
-      return Optional.of(target.isIn(cached) ? cached : tables.reopen(cached, deadline))
+      return Optional.of(target.isIn(cached) ? cached : tables.latest(target.name(), context))
           .filter(target::isIn)
           .orElseThrow(TableDirectory::notFound);
     }

@@ -117,7 +117,7 @@ class AuthorizationTest {
         new Authorizer(
             server.engine.tables, DefinitionFinder.NONE, server.engine.clock, () -> "us-east-1");
     Caller caller = new Caller(Caller.DEFAULT_ACCOUNT, "host", builtIn(Role.READ_ONLY));
-    Call call = Call.control(List.of(), (deadline, memory) -> Bytes.EMPTY);
+    Call call = Call.control(List.of(), context -> Bytes.EMPTY);
     assertThrows(
         IllegalStateException.class, () -> authorizer.check(caller, call), "[IAM-2/undeclared]");
   }

@@ -11,14 +11,15 @@ import static io.stillpoint.engine.dynamodb.dispatch.PolicyClients.statement;
 import static io.stillpoint.engine.dynamodb.dispatch.PolicyClients.tagging;
 import static io.stillpoint.engine.dynamodb.dispatch.PolicyClients.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.authorization.AccessDeniedException;
@@ -28,13 +29,13 @@ import io.stillpoint.engine.dynamodb.authorization.DefinitionFinder;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.engine.time.RequestTimer;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.protocol.model.TableRequest;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -198,8 +199,8 @@ class RevisionBindingTest {
     tag(stream, "blue");
     deletion.run();
 
-    assertThrows(
-        AccessDeniedException.class, () -> runWithoutLookup(allowed, call), "[IAM-2/denied]");
+    assertNull(allowed.byLatest(), "[IAM-2/cached] needs a lookup");
+    assertThrows(AccessDeniedException.class, () -> run(allowed, call), "[IAM-2/denied]");
     assertAllowed(
         with(server.client, conditional("Allow", RED.replace("red", "blue"))),
         "GetShardIterator",
@@ -292,11 +293,9 @@ class RevisionBindingTest {
     Call call =
         Call.control(
             Access.table("DeleteTable", request.table()),
-            (deadline, memory) ->
-                server.engine.operations.deleteTable(caller.account(), request, deadline));
+            context -> server.engine.operations.deleteTable(request, context));
     Authorization missing = authorizer().check(caller, call);
-    assertThrows(
-        AccessDeniedException.class, () -> run(missing, call, Runnable::run), "[IAM-2/denied]");
+    assertThrows(AccessDeniedException.class, () -> run(missing, call), "[IAM-2/denied]");
   }
 
   @Test
@@ -309,8 +308,8 @@ class RevisionBindingTest {
         Call.of(
             List.of(table),
             () -> List.of(Access.table("GetItem", table)),
-            (deadline, memory) -> Stages.completed(Bytes.EMPTY));
-    runWithoutLookup(authorizer().check(caller, call), call);
+            context -> Stages.completed(Bytes.EMPTY));
+    assertNull(authorizer().check(caller, call).byLatest(), "[IAM-2/cached] needs a lookup");
   }
 
   /** Returns an authorizer that finds no table for a blocking call, unless it is cached. */
@@ -319,14 +318,20 @@ class RevisionBindingTest {
         server.engine.tables, DefinitionFinder.NONE, server.engine.clock, () -> "us-east-1");
   }
 
-  private static void runWithoutLookup(Authorization authorization, Call call) {
-    run(authorization, call, lookup -> fail("[IAM-2/cached] looked a definition up"));
-  }
-
-  private static void run(Authorization authorization, Call call, Executor workers) {
+  private static void run(Authorization authorization, Call call) {
     Deadline deadline = TestEngine.deadline();
+    if (authorization.byLatest() != null) {
+      authorization.byLatest().accept(deadline);
+    }
     try (MemoryBudget.Reservation memory = MemoryBudget.forResponses().newReservation()) {
-      Stages.await(authorization.run(deadline, workers, () -> call.run(deadline, memory)));
+      Stages.await(
+          call.run(
+              CallContext.forRequest(
+                  Caller.DEFAULT_ACCOUNT,
+                  deadline,
+                  authorization.guard(),
+                  RequestTimer.OFF,
+                  memory)));
     }
   }
 

@@ -16,6 +16,7 @@ import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.changelog.ChangeLog;
@@ -461,9 +462,8 @@ class WriteCombiningTest {
     Stages.await(
         new TableAccess(server.backends, server.tables)
             .writeTable(
-                table.account(),
                 TableRef.of(table.name()),
-                deadline(),
+                CallContext.forBackground(table.account(), deadline()),
                 (handle, leased) -> Stages.completed(true)));
   }
 
@@ -558,11 +558,10 @@ class WriteCombiningTest {
     StoredItem item =
         StoredItem.of(Map.of("h", AttributeValue.s("a"), "v", AttributeValue.n(value)));
     return writer.write(
-        Client.CALLER.account(),
         TableRef.of("tab"),
         new PutAction(item, Precondition.NONE),
         false,
-        deadline);
+        CallContext.forBackground(Client.CALLER.account(), deadline));
   }
 
   private static Write put(int value) {

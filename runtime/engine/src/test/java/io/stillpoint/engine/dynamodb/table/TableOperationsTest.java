@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
@@ -64,13 +65,13 @@ class TableOperationsTest {
     assertNull(index.get("IndexStatus"), "a local index has no status of its own");
     assertEquals("{\"TableNames\":[\"Music\"]}", engine.list("{}"));
 
-    TableHandle open = engine.tables.open(TestEngine.ACCOUNT, "Music", TestEngine.deadline());
+    TableHandle open = engine.open("Music");
     Json.Obj deleted = (Json.Obj) engine.delete("Music").get("TableDescription");
     assertEquals("DELETING", TestEngine.text(deleted, "TableStatus"));
     assertRejected(
         ErrorType.RESOURCE_NOT_FOUND,
         "Requested resource not found",
-        () -> engine.tables.reopen(open, TestEngine.deadline()));
+        () -> engine.tables.latest(open.definition().name(), TestEngine.context()));
     await("Music is gone", () -> engine.list("{}").equals("{\"TableNames\":[]}"));
     assertRejected(
         ErrorType.RESOURCE_NOT_FOUND,
@@ -94,12 +95,10 @@ class TableOperationsTest {
     assertRejected(ErrorType.RESOURCE_IN_USE, updating, () -> engine.update(change));
     assertRejected(ErrorType.RESOURCE_IN_USE, updating, () -> engine.delete("Busy"));
     // An UPDATING table still serves requests.
-    engine.tables.open(TestEngine.ACCOUNT, "Busy", TestEngine.deadline());
+    engine.open("Busy");
     engine.create(table("Slow"));
     assertRejected(
-        ErrorType.RESOURCE_NOT_FOUND,
-        "Requested resource not found",
-        () -> engine.tables.open(TestEngine.ACCOUNT, "Slow", TestEngine.deadline()));
+        ErrorType.RESOURCE_NOT_FOUND, "Requested resource not found", () -> engine.open("Slow"));
     assertRejected(
         ErrorType.RESOURCE_IN_USE,
         "Attempt to change a resource which is still in use: Table is being created: Slow",
@@ -108,7 +107,7 @@ class TableOperationsTest {
         ErrorType.RESOURCE_IN_USE,
         "Attempt to change a resource which is still in use: Table is being created: Slow",
         () -> engine.update(json("{'TableName':'Slow','BillingMode':'PAY_PER_REQUEST'}")));
-    engine.tables.open(TestEngine.ACCOUNT, "Going", TestEngine.deadline());
+    engine.open("Going");
     engine.delete("Going");
     assertEquals("DELETING", TestEngine.text(engine.describe("Going"), "TableStatus"));
     assertEquals("{\"TableNames\":[\"Busy\",\"Going\",\"Slow\"]}", engine.list("{}"));
@@ -212,7 +211,9 @@ class TableOperationsTest {
     assertRejected(
         ErrorType.RESOURCE_NOT_FOUND,
         "Requested resource not found",
-        () -> engine.tables.open("111111111111", "Mine", TestEngine.deadline()));
+        () ->
+            engine.tables.resolve(
+                "Mine", CallContext.forBackground("111111111111", TestEngine.deadline())));
   }
 
   private static String units(int read, int write) {
@@ -260,8 +261,7 @@ class TableOperationsTest {
                         + "{'AttributeName':'song','KeyType':'RANGE'}",
                     label + song)));
     engine.update(newIndex("{'AttributeName':'label','KeyType':'HASH'}", label + song));
-    TableDefinition now =
-        engine.tables.open(TestEngine.ACCOUNT, "Music", TestEngine.deadline()).definition();
+    TableDefinition now = engine.open("Music").definition();
     assertEquals(AttributeValue.Type.S, now.key().range().type(), "the stored type stays");
   }
 

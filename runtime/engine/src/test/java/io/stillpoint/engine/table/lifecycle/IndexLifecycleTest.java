@@ -226,8 +226,7 @@ class IndexLifecycleTest {
   }
 
   private static TableHandle open(TestEngine engine) {
-    TableHandle table = engine.tables.open(TestEngine.ACCOUNT, "Things", TestEngine.deadline());
-    return engine.tables.reopen(table, TestEngine.deadline());
+    return engine.tables.latest("Things", TestEngine.context());
   }
 
   private static List<Entry> space(TestEngine engine, int space) {

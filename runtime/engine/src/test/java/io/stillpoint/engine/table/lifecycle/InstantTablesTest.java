@@ -73,16 +73,13 @@ class InstantTablesTest {
   private static String create(TableOperations tables, String name) {
     return tables
         .createTable(
-            TestEngine.ACCOUNT,
-            CreateTable.from(TestEngine.parse(CREATE.formatted(name))),
-            TestEngine.deadline())
+            CreateTable.from(TestEngine.parse(CREATE.formatted(name))), TestEngine.context())
         .utf8();
   }
 
   private static void delete(TableOperations tables, String name) {
     tables.deleteTable(
-        TestEngine.ACCOUNT,
         TableRequest.from(TestEngine.parse("{\"TableName\":\"" + name + "\"}")),
-        TestEngine.deadline());
+        TestEngine.context());
   }
 }

@@ -64,7 +64,7 @@ class TableLifecycleTest {
       engine.awaitStatus("Half", "ACTIVE");
       assertEquals("{\"TableNames\":[\"Half\"]}", engine.list("{}"));
       assertEquals(List.of("Half"), backendTables());
-      engine.tables.open(TestEngine.ACCOUNT, "Half", TestEngine.deadline());
+      engine.open("Half");
       // The name can be reused after deletion.
       engine.delete("Half");
       await("Half is gone", () -> engine.list("{}").equals("{\"TableNames\":[]}"));

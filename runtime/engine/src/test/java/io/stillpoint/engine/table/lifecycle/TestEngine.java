@@ -13,6 +13,7 @@ import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
@@ -236,40 +237,40 @@ public final class TestEngine implements AutoCloseable {
     backends.services().updateStorage(backend, properties);
   }
 
+  public static CallContext context() {
+    return CallContext.forBackground(ACCOUNT, deadline());
+  }
+
   public Json.Obj create(String request) {
-    return parseResponse(
-        operations.createTable(ACCOUNT, CreateTable.from(parse(request)), deadline()));
+    return parseResponse(operations.createTable(CreateTable.from(parse(request)), context()));
   }
 
   public Json.Obj update(String request) {
-    return parseResponse(
-        operations.updateTable(ACCOUNT, UpdateTable.from(parse(request)), deadline()));
+    return parseResponse(operations.updateTable(UpdateTable.from(parse(request)), context()));
   }
 
   public Json.Obj describe(String table) {
     return (Json.Obj)
         parseResponse(
                 operations.describeTable(
-                    ACCOUNT,
-                    TableRequest.from(parse("{\"TableName\":\"" + table + "\"}")),
-                    deadline()))
+                    TableRequest.from(parse("{\"TableName\":\"" + table + "\"}")), context()))
             .get("Table");
   }
 
   /** Returns the handle that item operations would use. */
   public TableHandle open(String table) {
-    return tables.open(ACCOUNT, table, deadline());
+    return tables.resolve(table, context());
   }
 
   public Json.Obj delete(String table) {
     return parseResponse(
         operations.deleteTable(
-            ACCOUNT, TableRequest.from(parse("{\"TableName\":\"" + table + "\"}")), deadline()));
+            TableRequest.from(parse("{\"TableName\":\"" + table + "\"}")), context()));
   }
 
   public String list(String request) {
     return operations
-        .listTables(new Caller(ACCOUNT, "localhost"), ListTables.from(parse(request)), deadline())
+        .listTables(new Caller(ACCOUNT, "localhost"), ListTables.from(parse(request)), context())
         .utf8();
   }
 

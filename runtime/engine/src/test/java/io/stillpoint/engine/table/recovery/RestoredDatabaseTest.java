@@ -72,7 +72,7 @@ class RestoredDatabaseTest {
                   TestEngine.deadline());
       engine.addAndAwait("far", older);
 
-      TableHandle now = engine.tables.reopen(known, TestEngine.deadline());
+      TableHandle now = engine.tables.latest(known.definition().name(), TestEngine.context());
       assertEquals(restored.revision(), now.revision(), "the handle has the restored revision");
       assertEquals(now, engine.open("FarAway"), "later requests use the refreshed handle");
     }
@@ -269,8 +269,7 @@ class RestoredDatabaseTest {
       TestDeployment other = TestDeployment.on(engine.backends, homeName::get);
       TableDirectory routes =
           TableDirectory.of(engine.backends, other.metadata, other.registry, Duration.ZERO);
-      Supplier<TableHandle> open =
-          () -> routes.open(TestEngine.ACCOUNT, "FarAway", TestEngine.deadline());
+      Supplier<TableHandle> open = () -> routes.resolve("FarAway", TestEngine.context());
       TableHandle handle = open.get();
       assertNull(routes.cached(TestEngine.ACCOUNT, "FarAway"));
       engine.registry.remove(TestEngine.ACCOUNT, "FarAway", handle.id(), TestEngine.deadline());

@@ -14,6 +14,7 @@ import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.TableSummary;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.table.recovery.Inventory;
 import io.stillpoint.engine.table.recovery.TableCopies;
@@ -202,7 +203,12 @@ class RestoreMatrixTest {
           present || !test.keeps(writes.get(i)), "[RT-5/lost] the write at " + writes.get(i));
       expected += present ? 1 : 0;
     }
-    String instance = server.context.tables().open(ACCOUNT, TABLE, defaultDeadline()).instance();
+    String instance =
+        server
+            .context
+            .tables()
+            .resolve(TABLE, CallContext.forBackground(ACCOUNT, defaultDeadline()))
+            .instance();
     assertEquals(
         expected,
         server.dump(instance, TABLE, Spaces.ITEMS).size(),
