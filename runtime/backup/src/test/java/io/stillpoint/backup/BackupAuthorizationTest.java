@@ -20,6 +20,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what backups, restores, exports and imports require of a policy. */
 @Tag("IAM-2")
@@ -35,6 +37,21 @@ class BackupAuthorizationTest extends BackupFixture {
 
   private Client allExcept(String action, String resource) {
     return with(server.client, ALLOW_ALL, statement("Deny", action, resource));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ListBackups, TableName, /backup/*",
+    "ListExports, TableArn, ''",
+    "ListImports, TableArn, ''"
+  })
+  void judgesListingByTheTableThatItNames(String action, String member, String path) {
+    String request = "{'" + member + "':'" + ARN + "'}";
+    assertDenied(allExcept(action, ARN + path), action, request);
+    Client limited = with(server.client, statement("Allow", action, ARN + path));
+    assertAllowed(limited, action, request);
+    assertDenied(limited, action, request.replace("Music", "Other"));
+    assertDenied(limited, action, "{}");
   }
 
   @Test

@@ -133,7 +133,7 @@ public final class BackupOperations {
 
   private Call listBackups(Caller caller, Json.Obj json) {
     ListBackups request = ListBackups.from(json);
-    Access access = Access.listing("ListBackups", null, "/backup/*");
+    Access access = Access.listing("ListBackups", request.query().table(), "/backup/*");
     Predicate<String> visible = tables.visibleTo(caller, access);
     return Call.control(
         access,

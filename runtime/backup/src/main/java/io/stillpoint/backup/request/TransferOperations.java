@@ -223,7 +223,7 @@ final class TransferOperations {
     return (caller, json) -> {
       ResourceQuery query =
           ResourceQuery.from(json, "TableArn", limitMember, MAX_PAGE, "NextToken");
-      Access access = Access.listing(action, null, "");
+      Access access = Access.listing(action, query.table(), "");
       Predicate<String> visible = tables.visibleTo(caller, access);
       return Call.control(
           access,
