@@ -72,12 +72,13 @@ final class Actions {
   private Actions() {}
 
   /** Returns the actions to which a statement applies: none if it is for other services. */
-  static Set<String> parse(Element statement, Effect effect) {
+  static Set<String> parse(Element statement, Effect effect, Notes notes) {
     boolean negated = statement.hasNotForm("Action");
     boolean withholds = (effect == Effect.DENY) != negated;
     Set<String> named = new HashSet<>();
     for (Element pattern : statement.require(negated ? "NotAction" : "Action").list()) {
-      Set<String> matches = expand(pattern);
+      Set<String> matches =
+          notes.skipIfHarmless(effect, negated, () -> expand(pattern)).orElse(Set.of());
       if (withholds && !matches.isEmpty() && ENCLOSING.containsAll(matches)) {
         throw pattern.refuse(
             pattern.text()
@@ -122,7 +123,7 @@ final class Actions {
             .map(Map.Entry::getValue)
             .collect(Collectors.toSet());
     if (matches.isEmpty() && (text.startsWith("dynamodb:") || text.startsWith("sts:"))) {
-      throw pattern.refuse(
+      throw pattern.refuseName(
           pattern.text() + " matches no known action", "Correct its spelling, or remove it");
     }
     return matches;

@@ -9,6 +9,15 @@ import java.util.List;
  * @param operands the policy's values
  */
 record Condition(String label, Operator operator, String key, List<String> operands, Check check) {
+  /** Stands for a test of a key that this server does not have. */
+  static final Condition NEVER =
+      new Condition(
+          "on an unsupported key",
+          Operator.parse("Bool"),
+          "stillpoint:unsupported",
+          List.of(),
+          (values, context) -> false);
+
   @FunctionalInterface
   interface Check {
     /** Tests the request's values of the key. The context supplies variables. */

@@ -110,7 +110,7 @@ public final class ConditionKeys {
         || isClaim(key)) {
       return key;
     }
-    throw where.refuse(
+    throw where.refuseName(
         "the condition key " + name + " is not supported",
         "Use a key from docs/operating/policy-reference.md; a web identity has ISSUER:sub, ISSUER:aud and ISSUER:amr");
   }
@@ -118,6 +118,11 @@ public final class ConditionKeys {
   /** Returns whether a key tells which items or attributes a request reads. */
   static boolean isFineGrained(String key) {
     return ITEM_SETS.contains(key) || key.equals(SELECT);
+  }
+
+  /** Returns whether a key tells which partitions a request reads. */
+  static boolean isPartition(String key) {
+    return ITEM_SETS.contains(key) && !key.equals(ATTRIBUTES);
   }
 
   /** Returns whether a key has the form {@code PROVIDER:CLAIM}. */

@@ -14,7 +14,8 @@ import java.util.function.Predicate;
  *     href="https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_condition_operators.html">Condition
  *     operators</a>
  */
-record ConditionParser(Effect effect, LocalResources local, Function<Element, Template> templates) {
+record ConditionParser(
+    Effect effect, LocalResources local, Notes notes, Function<Element, Template> templates) {
   /** The type that an operator compares, and how it parses each of the policy's values. */
   private record Syntax<T>(ValueType<T> type, Function<Element, Operand<T>> operand) {}
 
@@ -31,19 +32,29 @@ record ConditionParser(Effect effect, LocalResources local, Function<Element, Te
 
   private Condition parse(String operatorName, String keyName, Element values) {
     Operator operator = Operator.parse(operatorName);
-    String key = ConditionKeys.parse(keyName, values);
-    // Under any other key, an ARN is the application's data.
-    if (key.equals(ConditionKeys.PRINCIPAL_ARN)) {
-      values.list().stream().filter(value -> value.text().startsWith("arn:")).forEach(local::check);
+    String key =
+        notes
+            .skipIfHarmless(
+                effect, operator.canHoldWithoutKey(), () -> ConditionKeys.parse(keyName, values))
+            .orElse(null);
+    if (key == null) {
+      return Condition.NEVER;
+    }
+    boolean isNull = operatorName.equals("Null");
+    if (!isNull
+        && operator.quantifier() == Operator.Quantifier.NONE
+        && ConditionKeys.isMultivalued(key)) {
+      notes.warnOfDifference(
+          values,
+          "the key is a set, whose values AWS matches only with ForAllValues: or ForAnyValue:",
+          "Put one of them before " + operatorName);
     }
     return new Condition(
         operatorName + " on " + keyName,
         operator,
         key,
         values.list().stream().map(Element::text).toList(),
-        operatorName.equals("Null")
-            ? nullCheck(values)
-            : comparison(operator, syntax(operator, values), values));
+        isNull ? nullCheck(values) : comparison(operator, key, syntax(operator, values), values));
   }
 
   private static Condition.Check nullCheck(Element operands) {
@@ -51,12 +62,23 @@ record ConditionParser(Effect effect, LocalResources local, Function<Element, Te
     return (values, context) -> expected.contains(String.valueOf(values.isEmpty()));
   }
 
-  private <T> Comparison<T> comparison(Operator operator, Syntax<T> syntax, Element values) {
-    return new Comparison<>(
-        effect,
-        operator,
-        syntax.type(),
-        Operand.anyOf(values.list().stream().map(syntax.operand()).toList()));
+  private <T> Comparison<T> comparison(
+      Operator operator, String key, Syntax<T> syntax, Element values) {
+    List<Operand<T>> operands = new ArrayList<>();
+    for (Element value : values.list()) {
+      notes
+          .skipIfHarmless(effect, operator.negated(), () -> operand(key, syntax, value))
+          .ifPresent(operands::add);
+    }
+    return new Comparison<>(effect, operator, syntax.type(), Operand.anyOf(operands));
+  }
+
+  private <T> Operand<T> operand(String key, Syntax<T> syntax, Element value) {
+    // Under any other key, an ARN is the application's data.
+    if (key.equals(ConditionKeys.PRINCIPAL_ARN) && value.text().startsWith("arn:")) {
+      local.check(value);
+    }
+    return syntax.operand().apply(value);
   }
 
   private Syntax<?> syntax(Operator operator, Element where) {

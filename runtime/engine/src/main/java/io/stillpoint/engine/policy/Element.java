@@ -17,6 +17,11 @@ record Element(String policy, String path, Json json) {
     return new InvalidPolicyException(policy, path, problem, remedy);
   }
 
+  /** Refuses a name that this server does not have, which {@link Notes} may find harmless. */
+  InvalidPolicyException refuseName(String problem, String remedy) {
+    return new InvalidPolicyException.UnknownName(policy, path, problem, remedy);
+  }
+
   Map<String, Element> members() {
     if (!(json instanceof Json.Obj object)) {
       throw refuse("this is not an object", "Write {\"NAME\": VALUE}");

@@ -31,11 +31,11 @@ record LocalResources(String account, String region) {
     require(element, "region", arn.region(), regional ? region : "");
     require(element, "account", arn.account(), account);
     if (arn.service().equals("dynamodb") && !DYNAMODB_RESOURCE.matcher(arn.resource()).matches()) {
-      throw element.refuse(
+      throw element.refuseName(
           "DynamoDB has no resource " + arn.resource(), "End the ARN with table/NAME or *");
     }
     if (!dynamodb && hasRolePath(arn.resource())) {
-      throw element.refuse("roles have no paths here", "End the ARN with role/NAME");
+      throw element.refuseName("roles have no paths here", "End the ARN with role/NAME");
     }
   }
 
@@ -53,7 +53,7 @@ record LocalResources(String account, String region) {
             case "account" -> ", or create the role with --account";
             default -> "";
           };
-      throw element.refuse(
+      throw element.refuseName(
           "the ARN names another %s, \"%s\"".formatted(segment, pattern),
           "Replace that with \"%s\" or *%s".formatted(own, alternative));
     }

@@ -30,6 +30,11 @@ record Operator(Quantifier quantifier, String comparison, boolean negated, boole
     ANY_VALUE
   }
 
+  /** Returns whether a request that lacks the key can pass, also by a negation. */
+  boolean canHoldWithoutKey() {
+    return negated || ifExists || quantifier == Quantifier.ALL_VALUES || comparison.equals("Null");
+  }
+
   /** Splits any name. {@link ConditionParser} refuses an unknown comparison. */
   static Operator parse(String name) {
     MatchResult parts = NAME.matcher(name).results().findFirst().orElseThrow();

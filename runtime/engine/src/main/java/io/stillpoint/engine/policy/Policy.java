@@ -21,6 +21,7 @@ public final class Policy {
   private final String name;
   private final List<Statement> statements;
   private final List<Decision.Source> ignored;
+  private final List<String> notes;
   private final List<String> usedKeys;
   private final Optional<String> problem;
 
@@ -29,12 +30,14 @@ public final class Policy {
       String name,
       List<Statement> statements,
       List<Decision.Source> ignored,
+      List<String> notes,
       Set<String> usedKeys,
       Optional<String> problem) {
     this.kind = kind;
     this.name = name;
     this.statements = List.copyOf(statements);
     this.ignored = List.copyOf(ignored);
+    this.notes = List.copyOf(notes);
     this.usedKeys = usedKeys.stream().sorted().toList();
     this.problem = problem;
   }
@@ -63,7 +66,13 @@ public final class Policy {
       Statement denial =
           new Statement(source, Effect.DENY, Actions.ALL, Target.Principals.EVERYONE, List.of());
       return new Policy(
-          kind, name, List.of(denial), List.of(), Set.of(), Optional.ofNullable(e.getMessage()));
+          kind,
+          name,
+          List.of(denial),
+          List.of(),
+          List.of(),
+          Set.of(),
+          Optional.ofNullable(e.getMessage()));
     }
   }
 
@@ -83,6 +92,11 @@ public final class Policy {
   /** Returns the statements that can match no DynamoDB or STS action. */
   public List<Decision.Source> ignoredStatements() {
     return ignored;
+  }
+
+  /** Returns sentences for its author about the parts that allow nothing, or differ from AWS. */
+  public List<String> notes() {
+    return notes;
   }
 
   /** Returns the lower-case keys of all conditions and variables, sorted. */
@@ -139,11 +153,11 @@ public final class Policy {
         .toList();
   }
 
-  /** See {@link AllTables}. */
-  Policy forAllTables(AccessRequest request) {
+  /** Replaces each statement by a rule, which may also drop it. */
+  Policy rewrite(Function<Statement, Optional<Statement>> rule) {
     List<Statement> rewritten =
-        statements.stream().flatMap(each -> AllTables.rewrite(each, request).stream()).toList();
-    return new Policy(kind, name, rewritten, ignored, Set.copyOf(usedKeys), problem);
+        statements.stream().flatMap(each -> rule.apply(each).stream()).toList();
+    return new Policy(kind, name, rewritten, ignored, notes, Set.copyOf(usedKeys), problem);
   }
 
   Decision.@Nullable Source findMatch(

@@ -37,6 +37,7 @@ final class PolicyParser {
   private final Element document;
   private final boolean hasVariables;
   private final Set<String> usedKeys = new HashSet<>();
+  private final Notes notes = new Notes();
 
   PolicyParser(Policy.Kind kind, String name, String json, LocalResources local) {
     this.kind = kind;
@@ -80,7 +81,7 @@ final class PolicyParser {
       String sid = statement.find("Sid").map(PolicyParser::parseSid).orElse("");
       Decision.Source source = new Decision.Source(kind, document.policy(), number++, sid);
       Effect effect = parseEffect(statement.require("Effect"));
-      Set<String> actions = Actions.parse(statement, effect);
+      Set<String> actions = Actions.parse(statement, effect, notes);
       if (actions.isEmpty()) {
         ignored.add(source);
       } else {
@@ -98,7 +99,8 @@ final class PolicyParser {
     if (kind == Policy.Kind.SESSION) {
       limitSearches(statements);
     }
-    return new Policy(kind, document.policy(), statements, ignored, usedKeys, Optional.empty());
+    return new Policy(
+        kind, document.policy(), statements, ignored, notes.toList(), usedKeys, Optional.empty());
   }
 
   /** A pattern such as {@code *a*} reads all of a request's names, which can take megabytes. */
@@ -134,9 +136,10 @@ final class PolicyParser {
   }
 
   private List<Condition> parseConditions(Element statement, Effect effect) {
-    ConditionParser parser = new ConditionParser(effect, local, this::parseTemplate);
+    ConditionParser parser = new ConditionParser(effect, local, notes, this::parseTemplate);
     List<Condition> conditions = statement.find("Condition").map(parser::parse).orElse(List.of());
     conditions.forEach(condition -> usedKeys.add(condition.key()));
+    usedKeys.remove(Condition.NEVER.key());
     return conditions;
   }
 
@@ -144,13 +147,17 @@ final class PolicyParser {
     boolean negated = statement.hasNotForm("Resource");
     List<Operand<String>> patterns = new ArrayList<>();
     for (Element resource : statement.require(negated ? "NotResource" : "Resource").list()) {
-      local.check(resource);
+      notes.skipIfHarmless(effect, negated, () -> parseResource(resource)).ifPresent(patterns::add);
       if (effect == Effect.DENY && !negated) {
         ServiceNames.requireDeniable(statement, resource);
       }
-      patterns.add(parseTemplate(resource).asPattern(ArnPattern::compile));
     }
     return new Target.Resources(Operand.anyOf(patterns), negated);
+  }
+
+  private Operand<String> parseResource(Element resource) {
+    local.check(resource);
+    return parseTemplate(resource).asPattern(ArnPattern::compile);
   }
 
   private Template parseTemplate(Element value) {

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.policy;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -44,9 +45,20 @@ public record Principal(String name, String arn, List<Policy> policies, RequestC
 
   /** Allows a request on {@code table/*} only if no table, item or attribute could be denied. */
   public Decision evaluateForAllTables(AccessRequest request) {
-    List<Policy> rewritten =
-        policies.stream().map(policy -> policy.forAllTables(complete(request))).toList();
-    return new Principal(name, arn, rewritten, context).evaluate(request);
+    return rewrite(each -> AllTables.rewrite(each, complete(request))).evaluate(request);
+  }
+
+  /**
+   * Returns a principal for requests that differ from this one only in their partition keys. It has
+   * decided all other conditions, so that 50 alternatives do not compare 2,000 attributes 50 times.
+   */
+  public Principal forOtherPartitionsOf(AccessRequest request) {
+    return rewrite(each -> each.forOtherPartitionsOf(complete(request)));
+  }
+
+  private Principal rewrite(Function<Statement, Optional<Statement>> rule) {
+    return new Principal(
+        name, arn, policies.stream().map(policy -> policy.rewrite(rule)).toList(), context);
   }
 
   /** Returns whether there is no session policy, or one of its Allows matches. Ignores any Deny. */

@@ -21,7 +21,7 @@ final class ServiceNames {
         && (name.startsWith("dynamo")
             || name.equals("ddb")
             || Suggestions.distance(name, DYNAMODB) <= MAX_EDITS)) {
-      throw element.refuse("there is no service " + service, "Write " + DYNAMODB);
+      throw element.refuseName("there is no service " + service, "Write " + DYNAMODB);
     }
   }
 

@@ -1,7 +1,9 @@
 package io.stillpoint.engine.policy;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,19 @@ record Statement(
     return actions.contains(request.action())
         && target.matches(callerArns, request)
         && findFailure(request.context()) == null;
+  }
+
+  /** Keeps only the conditions on partition keys, or returns empty if the rest does not match. */
+  Optional<Statement> forOtherPartitionsOf(AccessRequest request) {
+    Predicate<Condition> onPartition = each -> ConditionKeys.isPartition(each.key());
+    return withOnly(onPartition.negate()).matches(List.of(), request)
+        ? Optional.of(withOnly(onPartition))
+        : Optional.empty();
+  }
+
+  private Statement withOnly(Predicate<Condition> kept) {
+    return new Statement(
+        source, effect, actions, target, conditions.stream().filter(kept).toList());
   }
 
   StatementResult explain(List<String> callerArns, AccessRequest request) {

@@ -154,6 +154,22 @@ final class PolicyMutants {
                 "refused")
             .edit("policy/LocalResources.java", "\"account\", arn.account()", "\"account\", \"*\""),
         of(
+                "a Not form may lose a name",
+                "PolicyParserTest#acceptsUnknownActionsAndResourcesOnlyWhereTheyGrantLess",
+                "refused")
+            .edit("policy/Notes.java", "effect == Effect.DENY || negated", "effect == Effect.DENY"),
+        of(
+                "a Deny may lose a name",
+                "PolicyParserTest#acceptsUnknownActionsAndResourcesOnlyWhereTheyGrantLess",
+                "refused")
+            .edit("policy/Notes.java", "effect == Effect.DENY || negated", "negated"),
+        of(
+                "a test of an unknown key holds",
+                "PolicyParserTest#acceptsUnknownKeysOnlyWhereTheyGrantLess",
+                "decision")
+            .edit(
+                "policy/Condition.java", "(values, context) -> false", "(values, context) -> true"),
+        of(
                 "a variable's key is not reported",
                 "PolicyParserTest#listsTheKeysOfConditionsAndVariables",
                 "keys")

@@ -9,6 +9,8 @@ import static io.stillpoint.engine.policy.PolicySamples.deny;
 import static io.stillpoint.engine.policy.PolicySamples.document;
 import static io.stillpoint.engine.policy.PolicySamples.identity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -138,6 +140,87 @@ class PolicyParserTest {
         EVERYTHING + condition("StringNotEquals", "aws:PrincipalArn", foreign), "another account");
     identity(allow(EVERYTHING + condition("StringLike", "aws:PrincipalArn", "*:role/a")));
     identity(allow(EVERYTHING + condition("ArnLike", "dynamodb:LeadingKeys", foreign)));
+  }
+
+  @Test
+  void acceptsUnknownActionsAndResourcesOnlyWhereTheyGrantLess() {
+    for (String action :
+        List.of("dynamodb:CreateItem", "sts:Asume*", "dynamodbstreams:GetRecords")) {
+      checkHarmless("`Resource`:`*`,`%s`:[`" + action + "`,`dynamodb:GetItem`]", "Action");
+    }
+    for (String arn :
+        List.of(
+            "arn:aws:dynamodb:eu-west-1:*:table/b",
+            "arn:aws:dynamodb:*:222222222222:table/b",
+            "arn:aws-cn:dynamodb:*:*:table/b",
+            "arn:aws:dynamdb:*:*:table/b",
+            "arn:aws:dynamodb:*:*:tables/b",
+            "arn:aws:iam::*:role/admins/*",
+            TABLES + "${aws:SourceVpc, 'b'}")) {
+      Policy policy =
+          checkHarmless("`Action`:`*`,`%s`:[`" + arn + "`,`" + TABLES + "a`]", "Resource");
+      assertFalse(allowsGet(policy, "b"), arn);
+    }
+    checkDocument(document(allow("`Action`:`GetItem`,`Resource`:`*`")), "not an action");
+    checkDocument(document(allow("`Action`:`*`,`Resource`:`Orders`")), "not an ARN");
+  }
+
+  private static Policy checkHarmless(String members, String element) {
+    Policy policy = identity(allow(members.formatted(element)));
+    assertTrue(allowsGet(policy, "a"), members);
+    assertNoted(policy, "allows nothing at Statement[0]." + element + "[0]");
+    check(members.formatted(element), element + "[0]");
+    check(members.formatted("Not" + element), element + "[0]");
+    checkDocument(document(allow(members.formatted("Not" + element))), element + "[0]");
+    return policy;
+  }
+
+  @Test
+  void acceptsUnknownKeysOnlyWhereTheyGrantLess() {
+    for (String operator : List.of("StringEquals", "ForAnyValue:StringLike")) {
+      Policy policy = identity(allow(EVERYTHING + condition(operator, "aws:SourceVpc", "*")));
+      assertFalse(allowsGet(policy, "a"), "[IAM-1/decision]");
+      assertNoted(policy, "aws:SourceVpc is not supported");
+      assertEquals(List.of(), policy.usedKeys());
+    }
+    for (String operator :
+        List.of("StringNotEquals", "BoolIfExists", "ForAllValues:StringLike", "Null")) {
+      checkDocument(
+          document(allow(EVERYTHING + condition(operator, "aws:SourceVpc", "true"))),
+          "not supported");
+    }
+    for (String value : List.of("arn:aws:iam::222222222222:role/a", "${aws:SourceVpc}")) {
+      String test = EVERYTHING + condition("StringLike", "aws:PrincipalArn", value);
+      assertNoted(identity(allow(test)), "aws:PrincipalArn[0]");
+      checkDocument(document(allow(test.replace("Like", "NotLike"))), "aws:PrincipalArn[0]");
+    }
+  }
+
+  @Test
+  void warnsOfSetWithoutQuantifier() {
+    for (String key : List.of("dynamodb:LeadingKeys", "dynamodb:Attributes", "aws:TagKeys")) {
+      for (String operator : List.of("StringEquals", "StringLikeIfExists", "StringNotEquals")) {
+        String test = EVERYTHING + condition(operator, key, "a");
+        assertNoted(identity(allow(test)), "means something else on AWS");
+        assertNoted(identity(deny(test)), "means something else on AWS");
+      }
+      for (String operator :
+          List.of("ForAllValues:StringEquals", "ForAnyValue:StringLike", "Null")) {
+        assertEquals(
+            List.of(), identity(allow(EVERYTHING + condition(operator, key, "true"))).notes());
+      }
+    }
+  }
+
+  private static void assertNoted(Policy policy, String expected) {
+    assertEquals(1, policy.notes().size(), policy.notes()::toString);
+    assertTrue(policy.notes().get(0).contains(expected), policy.notes()::toString);
+  }
+
+  private static boolean allowsGet(Policy policy, String table) {
+    return PolicySamples.principal(policy)
+        .evaluate(new AccessRequest("dynamodb:GetItem", TABLES + table, RequestContext.EMPTY))
+        .isAllowed();
   }
 
   @Test

@@ -59,10 +59,11 @@ final class RoleRules {
         role.maxSession());
   }
 
-  /** Tells the operator which parts of a saved role have no effect. */
+  /** Tells the operator which parts of a saved role have no effect, or another one on AWS. */
   static List<String> notes(DeclaredRole role, List<Issuer> issuers) {
     Set<String> notes = new LinkedHashSet<>();
     for (Policy policy : Stream.concat(role.policies().stream(), role.trust().stream()).toList()) {
+      notes.addAll(policy.notes());
       for (Decision.Source statement : policy.ignoredStatements()) {
         notes.add("Ignored " + statement.describe() + ", which matches no action of this server.");
       }

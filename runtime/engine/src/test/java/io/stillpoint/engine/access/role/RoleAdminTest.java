@@ -49,6 +49,23 @@ class RoleAdminTest extends RoleFixture {
   }
 
   @Test
+  void savesHarmlessPolicyWithNotes() {
+    String json =
+        """
+        {"Statement": {"Effect": "Allow", "Action": ["dynamodb:CreateItem", "dynamodb:GetItem"],
+                       "Resource": ["%s", "%s"],
+                       "Condition": {"StringEqualsIfExists": {"dynamodb:LeadingKeys": "a"}}}}
+        """
+            .formatted(TABLE, TABLE.replace("us-east", "eu-west"));
+    RoleDefinition role = role("new", Map.of("p", json), Map.of(), 1);
+    List<String> notes = first.admin().create(role);
+    assertTrue(
+        notes.toString().matches(".*CreateItem.*ForAllValues.*eu-west-1.*"), notes::toString);
+    assertEquals(notes, first.admin().updateRole(ACCOUNT, "new", old -> role));
+    assertTrue(allows(first.find("new").orElseThrow(), "GetItem"));
+  }
+
+  @Test
   void updateReachesOtherServersAndKeepsSessions() throws IOException {
     Node other = node("other");
     DeclaredRole before = other.shop();
@@ -240,7 +257,11 @@ class RoleAdminTest extends RoleFixture {
     assertRefused("tag's value", role("new", valid, Map.of("a", "*"), 1));
     assertRefused(
         "region",
-        role("new", Map.of("p", policy("Scan").replace("us-east", "eu-west")), Map.of(), 1));
+        role(
+            "new",
+            Map.of("p", policy("Scan").replace("us-east", "eu-west").replace("Allow", "Deny")),
+            Map.of(),
+            1));
   }
 
   @Test
