@@ -2,6 +2,7 @@ package io.stillpoint.engine;
 
 import io.stillpoint.engine.backend.settings.EngineSettings.AuditData;
 import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.CallPart;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.authorization.AccessDeniedException;
 import io.stillpoint.engine.dynamodb.authorization.Verdict;
@@ -15,6 +16,8 @@ import io.stillpoint.protocol.json.Json;
 import io.stillpoint.server.audit.Actor;
 import io.stillpoint.server.audit.AuditEvent;
 import io.stillpoint.server.audit.AuditEvent.Result;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -50,6 +53,9 @@ final class RequestAuditor {
     if (failure instanceof AccessDeniedException denied) {
       remember(request.caller(), denied.verdict());
     }
+    if (call != null && !call.parts().isEmpty()) {
+      recordDeniedParts(request, operation, call);
+    }
     ErrorType error = failure == null ? null : failure.type();
     Result result = resultOf(error, call);
     boolean change = operation != null && operation.kind() == ApiOperation.Kind.MANAGEMENT;
@@ -62,6 +68,20 @@ final class RequestAuditor {
           .record();
     } else if (operation != null && isSelected(operation, call)) {
       event(request, operation, call, error).recordData();
+    }
+  }
+
+  /** Records each distinct denial of a statement as that of a whole request would be. */
+  private void recordDeniedParts(Request request, @Nullable ApiOperation operation, Call call) {
+    Set<String> recorded = new HashSet<>();
+    for (CallPart part : call.parts()) {
+      if (part.denial() instanceof AccessDeniedException denied
+          && recorded.add(describe(denied.verdict()))) {
+        remember(request.caller(), denied.verdict());
+        event(request, operation, call, denied.type())
+            .with("denial", describe(denied.verdict()))
+            .record();
+      }
     }
   }
 

@@ -96,9 +96,16 @@ record ApiRequest(SdkHttpRequest head, String body) {
     return exchange(request).body();
   }
 
-  /** Sends the request and returns its error without the suffix "Exception", or "OK". */
+  /**
+   * Sends the request and returns its error without the suffix "Exception", or "OK". The denial of
+   * one statement counts as that of the request.
+   */
   String outcome() {
-    Matcher type = Pattern.compile("\"__type\":\"[^#]*#(\\w+?)(Exception)?\"").matcher(send());
+    String response = send();
+    if (response.contains("\"Code\":\"AccessDenied\"")) {
+      return "AccessDenied";
+    }
+    Matcher type = Pattern.compile("\"__type\":\"[^#]*#(\\w+?)(Exception)?\"").matcher(response);
     return type.find() ? type.group(1) : "OK";
   }
 

@@ -146,6 +146,16 @@ class SecurityIT {
     delete.signed(key("revoked")).send();
     delete.signed(key("read-only")).withHeader("Content-Encoding", "gzip").send();
     server.request("PutItem", put).signed(key("read-only")).send();
+    String statements =
+        "[{'Statement':'DELETE FROM public WHERE k = 1'},{'Statement':'DELETE FROM hidden WHERE k = 1'}]}";
+    server
+        .request("BatchExecuteStatement", "{'Statements':" + statements)
+        .signed(key("restricted"))
+        .send();
+    server
+        .request("ExecuteTransaction", "{'TransactStatements':" + statements)
+        .signed(key("restricted"))
+        .send();
     server.asOwner("DeleteBackup", "{'BackupArn':'$ARN/backup/01700000000000-0123abcd'}");
     server.asOwner(
         "UpdateTable", "{'TableName':'absent','OnDemandThroughput':{'MaxReadRequestUnits':7}}");
@@ -163,6 +173,8 @@ class SecurityIT {
             "claimedKey:" + key("revoked").accessKeyId(),
             "user:read-only|PutItem,resource:public,result:denied,error:AccessDeniedException",
             "user:read-only|denial:denied because no identity policy allows it: dynamodb:PutItem on arn",
+            "action:BatchExecuteStatement|result:denied,error:AccessDeniedException|PartiQLDelete on arn|table/hidden",
+            "action:ExecuteTransaction|result:denied,error:AccessDeniedException|PartiQLDelete on arn|table/hidden",
             "action:UpdateTable|OnDemandThroughput(MaxReadRequestUnits=7)",
             "action:DeleteBackup|table/hidden/backup/01700000000000-0123abcd",
             "source:shell|action:key:revoke,resource:revoked,result:done",
@@ -184,7 +196,7 @@ class SecurityIT {
     }
     awaitAudited("audit-data.log", "user:owner", "action:PutItem,resource:public,result:done");
     String trail = auditTrail("audit.log") + auditTrail("audit-data.log");
-    assertEquals(1, trail.lines().filter(line -> line.contains("ExecuteStatement")).count());
+    assertEquals(1, trail.lines().filter(line -> line.contains("action:ExecuteStatement")).count());
     assertFalse(trail.contains("31415926") || trail.contains("private"), trail);
   }
 

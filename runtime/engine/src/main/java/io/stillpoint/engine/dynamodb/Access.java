@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param table the table in the resource's ARN, or null if it names none
  * @param path what follows the table in the ARN, such as {@code /index/ByDate}
  * @param context the condition keys that the request alone determines
- * @param tableContext computes the remaining {@code dynamodb:} keys, or is null if there are none
+ * @param tableContext computes the remaining {@code dynamodb:} keys, once for each alternative that
+ *     must be allowed; null if there are no such keys
+ * @param part what a denial stops, or null if it fails the whole call
  */
 public record Access(
     String action,
@@ -31,7 +33,8 @@ public record Access(
     @Nullable TableRef table,
     String path,
     RequestContext context,
-    @Nullable Function<TableDefinition, RequestContext> tableContext) {
+    @Nullable Function<TableDefinition, List<RequestContext>> tableContext,
+    @Nullable CallPart part) {
   private static final String STREAM_PATH = "/stream/";
 
   /** The kinds of resources. */
@@ -94,12 +97,12 @@ public record Access(
   }
 
   private static Access of(String action, Kind kind, @Nullable TableRef table, String path) {
-    return new Access(action, kind, table, path, RequestContext.EMPTY, null);
+    return new Access(action, kind, table, path, RequestContext.EMPTY, null, null);
   }
 
   /** Adds condition keys that need no table definition. */
   public Access with(RequestContext keys) {
-    return new Access(action, kind, table, path, keys.or(context), tableContext);
+    return new Access(action, kind, table, path, keys.or(context), tableContext, part);
   }
 
   /**
@@ -108,7 +111,20 @@ public record Access(
    * ServiceException} from it fails the request. A missing table has none of these keys.
    */
   public Access withTableContext(Function<TableDefinition, RequestContext> keys) {
-    return new Access(action, kind, table, path, context, keys);
+    return withAlternatives(definition -> List.of(keys.apply(definition)));
+  }
+
+  /**
+   * Like {@link #withTableContext}, for the alternatives of {@code k IN [1, 2]}. Each must be
+   * allowed alone. There must be at least one, and they may differ only in their partition keys.
+   */
+  public Access withAlternatives(Function<TableDefinition, List<RequestContext>> keys) {
+    return new Access(action, kind, table, path, context, keys, part);
+  }
+
+  /** Lets a denial stop only one part of the call. */
+  public Access forPart(CallPart only) {
+    return new Access(action, kind, table, path, context, tableContext, only);
   }
 
   /** Adds the tags that the request sets, and the keys of all that it sets or removes. */

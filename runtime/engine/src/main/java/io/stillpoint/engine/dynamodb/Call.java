@@ -21,6 +21,11 @@ public interface Call {
   /** Returns what the caller's policies must allow. A call that declares nothing is denied. */
   List<Access> accesses();
 
+  /** Returns the parts that its accesses name, whose denials the audit trail records. */
+  default List<CallPart> parts() {
+    return List.of();
+  }
+
   /**
    * Returns the tables that logs and metrics name. A stream, backup, import or export stands for
    * the table in its ARN, which need not exist any more.

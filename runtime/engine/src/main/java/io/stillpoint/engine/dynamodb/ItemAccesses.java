@@ -10,6 +10,7 @@ import io.stillpoint.engine.item.write.UpdateAction;
 import io.stillpoint.engine.policy.ConditionKeys;
 import io.stillpoint.engine.policy.RequestContext;
 import io.stillpoint.engine.request.ApiOperation;
+import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.expression.KeyConditions;
 import io.stillpoint.protocol.model.ReturnConsumedCapacity;
 import io.stillpoint.protocol.model.ReturnValues;
@@ -54,22 +55,28 @@ public record ItemAccesses(RequestContext shared) {
 
   /** A scan has no {@code LeadingKeys}, whatever its filter says. */
   public Access scan(PageSpec spec) {
-    return page("Scan", spec, Set.of());
+    return page("Scan", spec).withTableContext(table -> attributes(table, spec, Set.of()));
   }
 
   /** The start key needs no check, because the reader rejects one outside the queried partition. */
   public Access query(PageSpec spec, KeyConditions keys) {
-    return page("Query", spec, keys.attributes())
-        .withTableContext(table -> ItemContexts.partitions(spec.queriedKey(table), List.of(keys)));
+    return page("Query", spec)
+        .withTableContext(
+            table ->
+                ItemContexts.partition(spec.queriedKey(table), keys)
+                    .or(attributes(table, spec, keys.attributes())));
   }
 
-  private Access page(String action, PageSpec spec, Set<String> keyNames) {
+  private Access page(String action, PageSpec spec) {
     return Access.index(action, spec.table(), spec.indexName())
         .with(shared)
-        .with(ItemContexts.select(spec.select(), spec.projection() != null, spec.indexName()))
-        .with(
-            ItemContexts.attributes(
-                names -> names.add(keyNames).add(spec.filter()).add(spec.projection())));
+        .with(ItemContexts.select(spec.select(), spec.projection() != null, spec.indexName()));
+  }
+
+  private static RequestContext attributes(
+      TableDefinition table, PageSpec spec, Set<String> keyNames) {
+    return ItemContexts.attributes(
+        names -> names.addKeysOf(table).add(keyNames).add(spec.filter()).add(spec.projection()));
   }
 
   public List<Access> write(TableRef table, ItemAction action, ReturnValues returned) {

@@ -71,21 +71,17 @@ public final class ItemContexts {
   }
 
   /**
-   * Returns {@code LeadingKeys} for queries, and the keys for the other attributes of a partition
+   * Returns {@code LeadingKeys} for a query, and the keys for the other attributes of a partition
    * key.
    *
    * @param key of the table or index that is queried
-   * @throws ServiceException VALIDATION if a query does not fit the key
+   * @throws ServiceException VALIDATION if the query does not fit the key
    */
-  public static RequestContext partitions(KeySchema key, List<KeyConditions> queries) {
+  public static RequestContext partition(KeySchema key, KeyConditions query) {
     Map<String, List<String>> values = new HashMap<>();
-    for (KeyConditions query : queries) {
-      List<AttributeValue> partition = query.forKey(key).partition();
-      for (int i = 0; i < partition.size(); i++) {
-        values
-            .computeIfAbsent(PARTITION_KEYS.get(i), absent -> new ArrayList<>())
-            .add(text(partition.get(i)));
-      }
+    List<AttributeValue> partition = query.forKey(key).partition();
+    for (int i = 0; i < partition.size(); i++) {
+      values.put(PARTITION_KEYS.get(i), List.of(text(partition.get(i))));
     }
     return asked -> values.getOrDefault(asked, List.of());
   }
@@ -137,6 +133,11 @@ public final class ItemContexts {
 
     public AttributeNames add(@Nullable Projection projection) {
       return projection == null ? this : add(projection.attributes().mentioned());
+    }
+
+    /** Adds the table's keys, which a read of a range has even if it does not name them. */
+    public AttributeNames addKeysOf(TableDefinition table) {
+      return add(table.key().attributes().stream().map(KeyAttribute::name).toList());
     }
 
     public AttributeNames add(KeyLookup lookup) {

@@ -34,6 +34,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -99,16 +100,17 @@ class ItemAccessesTest {
       return this;
     }
 
+    /** Separates by a bar the alternatives that differ. */
     private static String values(Access access, String key) {
-      RequestContext context =
-          access
-              .context()
-              .or(
-                  access.tableContext() == null
-                      ? RequestContext.EMPTY
-                      : access.tableContext().apply(TABLE));
-      return String.join(
-          " ", new TreeSet<>(context.values("dynamodb:" + key.toLowerCase(Locale.ROOT))));
+      List<RequestContext> alternatives =
+          access.tableContext() == null
+              ? List.of(RequestContext.EMPTY)
+              : access.tableContext().apply(TABLE);
+      return alternatives.stream()
+          .map(each -> access.context().or(each).values("dynamodb:" + key.toLowerCase(Locale.ROOT)))
+          .map(values -> String.join(" ", new TreeSet<>(values)))
+          .distinct()
+          .collect(Collectors.joining("|"));
     }
   }
 
@@ -216,7 +218,7 @@ class ItemAccessesTest {
         'ProjectionExpression':'c','ExpressionAttributeValues':{':h':{'N':'1'}}""")
         .needs("Query")
         .has("LeadingKeys", "1")
-        .has("Attributes", "a b c h")
+        .has("Attributes", "a b c h r")
         .has("Select", "SPECIFIC_ATTRIBUTES");
     request(
             QUERY,
@@ -233,7 +235,7 @@ class ItemAccessesTest {
             "'TableName':'shop','Select':'COUNT','ScanFilter':{'h':{'ComparisonOperator':'NULL'}}")
         .needs("Scan")
         .has("LeadingKeys", "")
-        .has("Attributes", "h")
+        .has("Attributes", "h r")
         .has("Select", "COUNT")
         .has("FullTableScan", "");
     request(
@@ -252,13 +254,13 @@ class ItemAccessesTest {
         .has("Select", "SPECIFIC_ATTRIBUTES")
         .has("FullTableScan", "false");
     statement("SELECT * FROM shop WHERE h IN [1, 2] OR h = 3")
-        .has("LeadingKeys", "1 2 3")
+        .has("LeadingKeys", "1|2|3")
         .has("Select", "ALL_ATTRIBUTES")
         .has("FullTableScan", "false");
     statement("SELECT a FROM shop WHERE h = 1 ORDER BY r").has("Attributes", "a h r");
     statement("SELECT a FROM shop WHERE h = 1 OR b = 2")
         .has("LeadingKeys", "")
-        .has("Attributes", "a b h")
+        .has("Attributes", "a b h r")
         .has("FullTableScan", "true");
     statement("SELECT * FROM shop.multi WHERE h = 1 AND n = 2")
         .needs("PartiQLSelect/index/multi")
@@ -306,6 +308,6 @@ class ItemAccessesTest {
             "'Statements':[{'Statement':'?'},{'Statement':'DELETE FROM shop WHERE a = 1'},%s]",
             delete)
         .has("LeadingKeys", "", "2")
-        .has("EnclosingOperation", "", "");
+        .has("EnclosingOperation", "BatchExecuteStatement", "BatchExecuteStatement");
   }
 }

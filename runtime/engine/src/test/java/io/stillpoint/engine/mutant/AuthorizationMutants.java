@@ -9,6 +9,8 @@ final class AuthorizationMutants {
       "io.stillpoint.engine.dynamodb.dispatch.AuthorizationTest#";
   private static final String REVISIONS =
       "io.stillpoint.engine.dynamodb.dispatch.RevisionBindingTest#";
+  private static final String STATEMENTS =
+      "io.stillpoint.engine.dynamodb.dispatch.StatementAuthorizationTest#";
   private static final String ALL_TABLES =
       "io.stillpoint.engine.policy.AllTablesTest#deniesIfAnythingCouldBeWithheld";
 
@@ -16,6 +18,29 @@ final class AuthorizationMutants {
 
   static List<Mutant> all() {
     return List.of(
+        Mutant.ofEngine(
+                "authorization judges only the first alternative",
+                STATEMENTS + "judgesEachAlternativeAlone",
+                "IAM-2/denied")
+            .edit("dynamodb/authorization/Evaluation.java", "alternatives.size() > 1", "false"),
+        Mutant.ofEngine(
+                "a batch runs a denied statement",
+                STATEMENTS + "runsTheAllowedStatementsOfBatch",
+                "IAM-2/part")
+            .edit("dynamodb/partiql/BatchEntry.java", "callPart.requireAllowed();", ""),
+        Mutant.ofEngine(
+                "a denied statement stops the others on its table",
+                STATEMENTS + "runsTheAllowedStatementsOfBatch",
+                "IAM-2/others")
+            .edit("dynamodb/authorization/Authorizer.java", ".filter(Dependent::mayRun)", ""),
+        Mutant.ofEngine(
+                "a transaction runs a denied statement",
+                STATEMENTS + "cancelsTransactionWithDeniedStatements",
+                "IAM-2/part")
+            .edit(
+                "dynamodb/partiql/ExecuteTransactionOperation.java",
+                "parts.forEach(CallPart::requireAllowed);",
+                ""),
         Mutant.ofEngine(
                 "a running scan is judged as a query",
                 REVISIONS + "judgesThePlanThatRunsOnRecreatedTable",
@@ -116,8 +141,8 @@ final class AuthorizationMutants {
                 "IAM-2/denied")
             .edit(
                 "dynamodb/authorization/Evaluation.java",
-                "neededDefinition = true; if (tableContext == null)",
-                "if (tableContext == null)"),
+                "neededDefinition = true; if (alternatives.isEmpty())",
+                "if (alternatives.isEmpty())"),
         Mutant.ofEngine(
                 "authorization skips a retried update",
                 REVISIONS + "deniesChangeThatLosesRaceWithNewTag",
@@ -133,9 +158,9 @@ final class AuthorizationMutants {
                 "table != allowedFor",
                 "allowedFor != null && table != allowedFor"),
         Mutant.ofEngine(
-                "authorization denies only part of a batch",
-                REVISIONS + "deniesWholeBatchBeforeAnyWrite",
-                "IAM-2/whole")
+                "authorization leaves a denial to the guard",
+                STATEMENTS + "runsTheAllowedStatementsOfBatch",
+                "IAM-2/others")
             .edit("dynamodb/authorization/Authorizer.java", "undecided.isEmpty()", "true"),
         Mutant.ofEngine(
                 "authorization gives a stream its table's tags",

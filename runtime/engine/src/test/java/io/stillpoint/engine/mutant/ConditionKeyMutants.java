@@ -39,7 +39,10 @@ final class ConditionKeyMutants {
         mutant("a filter is ignored", "declaresQueriesAndScans")
             .edit(ACCESSES, ".add(spec.filter())", ""),
         mutant("a query has no partition", "declaresQueriesAndScans")
-            .edit(ACCESSES, "List.of(keys)", "List.of()"),
+            .edit(
+                ACCESSES,
+                "ItemContexts.partition(spec.queriedKey(table), keys)",
+                "RequestContext.EMPTY"),
         mutant("an index counts as its table", "declaresQueriesAndScans")
             .edit(ACCESSES, "spec.table(), spec.indexName()", "spec.table(), null"),
         mutant("only the first item of a transaction counts", "declaresEveryItemOfTransactions")
@@ -48,12 +51,12 @@ final class ConditionKeyMutants {
                 "steps.stream()",
                 "steps.stream().limit(1)"),
         mutant("only the first partition of a SELECT counts", "declaresSelectStatements")
-            .edit(CONTEXTS, "query : queries", "query : queries.stream().limit(1).toList()"),
-        mutant("a SELECT never counts as a scan", "declaresSelectStatements")
             .edit(
                 "dynamodb/partiql/PagedSelect.java",
-                "fullTableScan(queries.isEmpty())",
-                "fullTableScan(false)"),
+                "queries.stream()",
+                "queries.stream().limit(1)"),
+        mutant("a SELECT never counts as a scan", "declaresSelectStatements")
+            .edit("dynamodb/partiql/StatementAccesses.java", "select.scans()", "false"),
         mutant("the filter of a paged SELECT is ignored", "declaresSelectStatements")
             .edit("dynamodb/partiql/PagedSelect.java", "names.add(filter)", "names"),
         mutant("the filter of a SELECT by key is ignored", "declaresSelectStatements")
@@ -61,8 +64,8 @@ final class ConditionKeyMutants {
         mutant("another plan is judged than is run", "declaresThePartitionThatIsRead")
             .edit(
                 "dynamodb/partiql/ExecuteStatementOperation.java",
-                "planToJudge(table).context",
-                "PointRead.of(statement, table).context"),
+                "this::planToJudge",
+                "table -> PointRead.of(statement, table)"),
         mutant("RETURNING is ignored", "declaresStatementsThatWrite")
             .edit(
                 "dynamodb/partiql/StatementAccesses.java",
@@ -75,7 +78,7 @@ final class ConditionKeyMutants {
         mutant("only the first statement counts", "declaresEveryStatement")
             .edit(
                 "dynamodb/partiql/StatementCall.java",
-                "statements.stream()",
-                "statements.stream().limit(1)"));
+                "range(0, statements.size())",
+                "range(0, 1)"));
   }
 }

@@ -14,7 +14,7 @@ final class StatementMutants {
         Mutant.ofEngine(
                 "PartiQL writes count as reads",
                 TESTS + "StatementAuthorizationTest#checksEveryStatement",
-                "DDB-7/denied")
+                "IAM-2/denied")
             .edit(
                 "dynamodb/partiql/StatementAccesses.java",
                 "\"PartiQLDelete\"",

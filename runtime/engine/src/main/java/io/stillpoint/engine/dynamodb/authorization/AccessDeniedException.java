@@ -1,9 +1,11 @@
 package io.stillpoint.engine.dynamodb.authorization;
 
+import io.stillpoint.engine.dynamodb.CallPart;
 import io.stillpoint.engine.policy.Decision;
 import io.stillpoint.engine.policy.Policy;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A denial, in the words of the IAM User Guide, "Troubleshoot access denied error messages". The
@@ -29,6 +31,11 @@ public final class AccessDeniedException extends ServiceException {
   /** Returns what was denied. Its context refers to the whole request, so do not keep it. */
   public Verdict verdict() {
     return verdict;
+  }
+
+  /** Returns the part of the call that was denied, or null for the whole call. */
+  public @Nullable CallPart part() {
+    return verdict.access().part();
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.CallPart;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ErrorType;
@@ -61,12 +62,17 @@ public final class Authorizer {
         new Evaluation(global, access, table).require();
       }
     }
+
+    boolean mayRun() {
+      return access.part() == null || access.part().denial() == null;
+    }
   }
 
   /**
    * Makes the decisions that need no database. Does not block.
    *
-   * @throws AccessDeniedException if any access is denied, whatever its table's definition
+   * @throws AccessDeniedException if an access is denied whatever its table's definition, unless it
+   *     belongs to a {@link CallPart}
    */
   public Authorization check(Caller caller, Call call) {
     if (caller.principal() == null) {
@@ -84,10 +90,11 @@ public final class Authorizer {
           dependents.add(new Dependent(access, cached));
         }
       } catch (ServiceException refusal) {
-        if (!evaluation.neededDefinition()) {
-          throw refusal;
+        if (evaluation.neededDefinition()) {
+          dependents.add(new Dependent(access, null));
+        } else {
+          denyPartOrThrow(refusal);
         }
-        dependents.add(new Dependent(access, null));
       }
     }
     return dependents.isEmpty() ? Authorization.COMPLETE : bind(global, call, dependents);
@@ -107,6 +114,31 @@ public final class Authorizer {
     return accesses;
   }
 
+  private static void denyPartOrThrow(ServiceException refusal) {
+    CallPart part = refusal instanceof AccessDeniedException denied ? denied.part() : null;
+    if (part == null) {
+      throw refusal;
+    }
+    part.deny(refusal);
+  }
+
+  private static void requireOrDenyPart(Evaluation evaluation) {
+    try {
+      evaluation.require();
+    } catch (AccessDeniedException denial) {
+      denyPartOrThrow(denial);
+    }
+  }
+
+  /**
+   * Guards the parts that are not denied by now. The guard cannot tell which part has resolved a
+   * table, so it always throws, and goes on checking a part that it has denied.
+   */
+  private static Consumer<TableDefinition> guard(GlobalContext global, List<Dependent> dependents) {
+    List<Dependent> running = dependents.stream().filter(Dependent::mayRun).toList();
+    return table -> running.forEach(each -> each.requireFor(table, global));
+  }
+
   private Authorization bind(GlobalContext global, Call call, List<Dependent> dependents) {
     List<Access> undecided = new ArrayList<>();
     for (Dependent each : dependents) {
@@ -114,17 +146,17 @@ public final class Authorizer {
         undecided.add(each.access());
       }
     }
-    Consumer<TableDefinition> guard =
-        table -> dependents.forEach(each -> each.requireFor(table, global));
     return (deadline, workers, body) -> {
       if (undecided.isEmpty()) {
-        return tables.guards().around(deadline, guard, body);
+        return tables.guards().around(deadline, guard(global, dependents), body);
       }
       // All accesses are decided before any part of a batch runs.
       Runnable decideAll =
-          () -> withLatest(global, call, undecided, deadline).forEach(Evaluation::require);
+          () ->
+              withLatest(global, call, undecided, deadline).forEach(Authorizer::requireOrDenyPart);
       return Stages.call(() -> CompletableFuture.runAsync(decideAll, workers))
-          .thenCompose(allowed -> tables.guards().around(deadline, guard, body));
+          .thenCompose(
+              allowed -> tables.guards().around(deadline, guard(global, dependents), body));
     };
   }
 

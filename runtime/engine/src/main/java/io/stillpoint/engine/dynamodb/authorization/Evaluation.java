@@ -29,7 +29,8 @@ final class Evaluation implements RequestContext {
   private final GlobalContext global;
   private final Access access;
   private final @Nullable TableDefinition table;
-  private @Nullable RequestContext tableContext;
+  private List<RequestContext> alternatives = List.of();
+  private int current;
   private boolean neededDefinition;
 
   /** Creates an evaluation. The table is null if it is missing or has not been looked up. */
@@ -46,20 +47,33 @@ final class Evaluation implements RequestContext {
         && tagsOf(access, table).isPresent();
   }
 
+  /** Returns the verdict on the first alternative that is denied, or else on the last. */
   Verdict decide() {
+    Verdict verdict = decideCurrent(principal());
+    if (alternatives.size() > 1) {
+      Principal remaining = principal().forOtherPartitionsOf(verdict.request());
+      while (verdict.decision().isAllowed() && current + 1 < alternatives.size()) {
+        current++;
+        verdict = decideCurrent(remaining);
+      }
+    }
+    return verdict;
+  }
+
+  private Verdict decideCurrent(Principal principal) {
     Caller caller = global.caller();
     AccessRequest request =
         new AccessRequest(
             SERVICE + access.action(), access.arn(global.region(), caller.account()), this);
     if (access.table() != null && !access.table().belongsTo(caller.account())) {
-      return new Verdict(access.kind(), request, new Decision.ImplicitDeny(Policy.Kind.IDENTITY));
+      return new Verdict(access, request, new Decision.ImplicitDeny(Policy.Kind.IDENTITY));
     }
     return new Verdict(
-        access.kind(),
+        access,
         request,
         access.kind() == Access.Kind.ALL_TABLES
-            ? principal().evaluateForAllTables(request)
-            : principal().evaluate(request));
+            ? principal.evaluateForAllTables(request)
+            : principal.evaluate(request));
   }
 
   /** Throws {@link AccessDeniedException} unless the access is allowed. */
@@ -99,10 +113,10 @@ final class Evaluation implements RequestContext {
       return List.of();
     }
     neededDefinition = true;
-    if (tableContext == null) {
-      tableContext = table == null ? EMPTY : access.tableContext().apply(table);
+    if (alternatives.isEmpty()) {
+      alternatives = table == null ? List.of(EMPTY) : access.tableContext().apply(table);
     }
-    return tableContext.values(key);
+    return alternatives.get(current).values(key);
   }
 
   private List<String> tagValues(String key) {

@@ -5,4 +5,4 @@ import io.stillpoint.engine.policy.AccessRequest;
 import io.stillpoint.engine.policy.Decision;
 
 /** A question for the evaluator, with its answer. */
-public record Verdict(Access.Kind kind, AccessRequest request, Decision decision) {}
+public record Verdict(Access access, AccessRequest request, Decision decision) {}

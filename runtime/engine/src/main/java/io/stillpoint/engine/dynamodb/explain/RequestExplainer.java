@@ -101,7 +101,7 @@ public final class RequestExplainer {
   private static Check describe(Principal principal, Verdict verdict) {
     AccessRequest request = verdict.request();
     List<StatementResult> results =
-        verdict.kind() == Access.Kind.ALL_TABLES
+        verdict.access().kind() == Access.Kind.ALL_TABLES
             ? principal.explainForAllTables(request)
             : principal.explain(request);
     return new Check(

@@ -12,6 +12,7 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.dynamodb.CallPart;
 import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.item.read.SharedReservation;
@@ -44,6 +45,7 @@ import org.slf4j.LoggerFactory;
 final class BatchEntry {
   private static final Logger LOG = LoggerFactory.getLogger(BatchEntry.class);
 
+  private final CallPart callPart = new CallPart();
   private @Nullable BoundStatement statement;
   private @Nullable PointRead read;
   private @Nullable PointWrite write;
@@ -74,6 +76,10 @@ final class BatchEntry {
     return Objects.requireNonNull(statement, "statement");
   }
 
+  CallPart callPart() {
+    return callPart;
+  }
+
   boolean isRead() {
     return read != null;
   }
@@ -84,8 +90,11 @@ final class BatchEntry {
 
   CompletionStage<Void> plan(TableAccess access, String account, Deadline deadline) {
     return attempt(
-        () ->
-            access.validate(account, bound().table(), deadline, table -> plan(table.definition())));
+        () -> {
+          callPart.requireAllowed();
+          return access.validate(
+              account, bound().table(), deadline, table -> plan(table.definition()));
+        });
   }
 
   private void plan(TableDefinition table) {
@@ -169,6 +178,10 @@ final class BatchEntry {
         .exceptionally(
             failure -> {
               error = translate(Stages.unchecked(failure));
+              if (error.type() == ErrorType.ACCESS_DENIED) {
+                // The guard may have denied it, after the call had started.
+                callPart.deny(error);
+              }
               return null;
             });
   }

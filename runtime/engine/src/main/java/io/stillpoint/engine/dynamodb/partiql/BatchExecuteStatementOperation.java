@@ -10,7 +10,7 @@ import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.item.read.ReadOffloader;
 import io.stillpoint.engine.item.read.SharedReservation;
-import io.stillpoint.engine.policy.RequestContext;
+import io.stillpoint.engine.request.ApiOperation;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
@@ -42,10 +42,12 @@ public record BatchExecuteStatementOperation(
     List<BatchEntry> entries =
         request.statements().stream().map(each -> new BatchEntry(cache, each)).toList();
     CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
+    List<BatchEntry> parsed = entries.stream().filter(entry -> entry.statement() != null).toList();
     StatementCall call =
         new StatementCall.Multiple(
-            entries.stream().map(BatchEntry::statement).filter(Objects::nonNull).toList(),
-            RequestContext.EMPTY,
+            ApiOperation.BATCH_EXECUTE_STATEMENT,
+            parsed.stream().map(BatchEntry::bound).toList(),
+            parsed.stream().map(BatchEntry::callPart).toList(),
             (deadline, memory) ->
                 plan(caller.account(), entries, deadline)
                     .thenCompose(

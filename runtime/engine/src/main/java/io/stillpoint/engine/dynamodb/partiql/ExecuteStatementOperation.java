@@ -51,7 +51,7 @@ public record ExecuteStatementOperation(DataPlane engine, TableAccess access, St
 
     @Override
     public List<Access> accesses() {
-      return StatementAccesses.of(statement, table -> planToJudge(table).context(table));
+      return StatementAccesses.ofSingle(statement, this::planToJudge);
     }
 
     /** A running scan stays a scan, even if it meets a recreated table that it could query. */

@@ -1,17 +1,20 @@
 package io.stillpoint.engine.dynamodb.partiql;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.CallPart;
 import io.stillpoint.engine.dynamodb.DataPlane;
-import io.stillpoint.engine.dynamodb.ItemContexts;
 import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.authorization.AccessDeniedException;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
 import io.stillpoint.engine.item.read.ReadItem;
 import io.stillpoint.engine.item.write.Transaction;
-import io.stillpoint.engine.policy.ConditionKeys;
+import io.stillpoint.engine.request.ApiOperation;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.format.item.ItemSize;
 import io.stillpoint.format.table.TableDefinition;
@@ -32,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /** Maps ExecuteTransaction requests to a read transaction or a write transaction. */
 public record ExecuteTransactionOperation(
@@ -52,17 +56,20 @@ public record ExecuteTransactionOperation(
             .flatMap(each -> each.values().values().stream())
             .mapToLong(ItemSize::of)
             .sum());
+    List<CallPart> parts = statements.stream().map(statement -> new CallPart()).toList();
+    Call.Body run =
+        (deadline, memory) ->
+            statements.get(0).isSelect()
+                ? read(caller.account(), request, statements, memory, deadline)
+                : plan(caller.account(), statements, PointWrite::of, deadline)
+                    .thenCompose(
+                        writes -> write(caller.account(), request, statements, writes, deadline));
     StatementCall call =
         new StatementCall.Multiple(
+            ApiOperation.EXECUTE_TRANSACTION,
             statements,
-            ItemContexts.of(ConditionKeys.ENCLOSING_OPERATION, "ExecuteTransaction"),
-            (deadline, memory) ->
-                statements.get(0).isSelect()
-                    ? read(caller.account(), request, statements, memory, deadline)
-                    : plan(caller.account(), statements, PointWrite::of, deadline)
-                        .thenCompose(
-                            writes ->
-                                write(caller.account(), request, statements, writes, deadline)));
+            parts,
+            (deadline, memory) -> cancelIfDenied(parts, () -> run.run(deadline, memory)));
     if (call.mixesReadsAndWrites()) {
       throw ServiceException.validation(
           "ExecuteTransaction API does not support both read and write operations in the same request.");
@@ -73,6 +80,25 @@ public record ExecuteTransactionOperation(
   @Override
   public long extraMemory(Json.Obj body) {
     return StatementRequest.estimateMemory(body, "TransactStatements");
+  }
+
+  /** Starts a transaction unless a statement is denied. The guard may still deny one later. */
+  private static CompletionStage<Bytes> cancelIfDenied(
+      List<CallPart> parts, Supplier<CompletionStage<Bytes>> transaction) {
+    return Stages.recover(
+        Stages.call(
+            () -> {
+              parts.forEach(CallPart::requireAllowed);
+              return transaction.get();
+            }),
+        failure -> {
+          if (!(failure instanceof AccessDeniedException denial)) {
+            throw failure;
+          }
+          requireNonNull(denial.part()).deny(denial);
+          throw TransactionCanceledException.of(
+              parts.size(), i -> Reason.of(parts.get(i).denial()));
+        });
   }
 
   private BoundStatement bind(StatementRequest request) {

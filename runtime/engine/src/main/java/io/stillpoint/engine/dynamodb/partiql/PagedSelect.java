@@ -78,10 +78,18 @@ final class PagedSelect implements StatementPlan {
 
   /** Covers all pages, since a client can forge a token for any of them. */
   @Override
-  public RequestContext context(TableDefinition table) {
-    return ItemContexts.partitions(keyIn(table), queries)
-        .or(StatementAccesses.fullTableScan(queries.isEmpty()))
-        .or(ItemContexts.attributes(this::addAttributes));
+  public List<RequestContext> contexts(TableDefinition table) {
+    RequestContext attributes =
+        ItemContexts.attributes(names -> addAttributes(names.addKeysOf(table)));
+    return scans()
+        ? List.of(attributes)
+        : queries.stream()
+            .map(query -> ItemContexts.partition(keyIn(table), query).or(attributes))
+            .toList();
+  }
+
+  boolean scans() {
+    return queries.isEmpty();
   }
 
   private void addAttributes(ItemContexts.AttributeNames names) {

@@ -82,9 +82,9 @@ record PointRead(KeyLookup lookup, @Nullable Condition filter, @Nullable Project
   }
 
   @Override
-  public RequestContext context(TableDefinition table) {
-    return ItemContexts.leadingKeys(table, lookup.keys())
-        .or(StatementAccesses.fullTableScan(false))
-        .or(ItemContexts.attributes(names -> names.add(lookup).add(filter).add(projection)));
+  public List<RequestContext> contexts(TableDefinition table) {
+    return List.of(
+        ItemContexts.leadingKeys(table, lookup.keys())
+            .or(ItemContexts.attributes(names -> names.add(lookup).add(filter).add(projection))));
   }
 }

@@ -128,8 +128,9 @@ record PointWrite(TableRef table, ItemAction action, ReturnValues returning)
   }
 
   @Override
-  public RequestContext context(TableDefinition definition) {
-    return ItemContexts.leadingKeys(definition, List.of(action.key()))
-        .or(ItemContexts.attributes(names -> names.add(action)));
+  public List<RequestContext> contexts(TableDefinition definition) {
+    return List.of(
+        ItemContexts.leadingKeys(definition, List.of(action.key()))
+            .or(ItemContexts.attributes(names -> names.add(action))));
   }
 }

@@ -1,10 +1,12 @@
 package io.stillpoint.engine.dynamodb.partiql;
 
 import io.stillpoint.engine.dynamodb.Access;
+import io.stillpoint.engine.dynamodb.CallPart;
 import io.stillpoint.engine.dynamodb.ItemAccesses;
 import io.stillpoint.engine.dynamodb.ItemContexts;
 import io.stillpoint.engine.policy.ConditionKeys;
 import io.stillpoint.engine.policy.RequestContext;
+import io.stillpoint.engine.request.ApiOperation;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.TableRef;
@@ -21,18 +23,38 @@ import org.jspecify.annotations.Nullable;
 final class StatementAccesses {
   private StatementAccesses() {}
 
-  /** Returns a statement's accesses, given the source of its {@link StatementPlan#context}. */
-  static List<Access> of(
-      BoundStatement statement, Function<TableDefinition, RequestContext> planned) {
-    return withoutPlan(statement).stream().map(access -> access.withTableContext(planned)).toList();
+  /**
+   * Returns the accesses of ExecuteStatement, in which alone a SELECT has {@code FullTableScan}.
+   */
+  static List<Access> ofSingle(
+      BoundStatement statement, Function<TableDefinition, StatementPlan> planner) {
+    Function<TableDefinition, List<RequestContext>> planned =
+        table -> {
+          StatementPlan plan = planner.apply(table);
+          boolean scans = plan instanceof PagedSelect select && select.scans();
+          RequestContext scan =
+              statement.isSelect()
+                  ? ItemContexts.of(ConditionKeys.FULL_TABLE_SCAN, Boolean.toString(scans))
+                  : RequestContext.EMPTY;
+          return plan.contexts(table).stream().map(scan::or).toList();
+        };
+    return withoutPlan(statement).stream().map(access -> access.withAlternatives(planned)).toList();
   }
 
   /** Returns the accesses of a statement in a batch or transaction, which must name one item. */
-  static List<Access> ofPoint(BoundStatement statement) {
-    return of(statement, table -> pointContext(statement, table));
+  static List<Access> ofPart(BoundStatement statement, ApiOperation enclosing, CallPart part) {
+    return withoutPlan(statement).stream()
+        .map(
+            access ->
+                access
+                    .forPart(part)
+                    .with(ItemContexts.of(ConditionKeys.ENCLOSING_OPERATION, enclosing.apiName()))
+                    .withAlternatives(table -> pointContexts(statement, table)))
+        .toList();
   }
 
-  private static RequestContext pointContext(BoundStatement statement, TableDefinition table) {
+  private static List<RequestContext> pointContexts(
+      BoundStatement statement, TableDefinition table) {
     StatementPlan plan;
     try {
       plan =
@@ -40,23 +62,23 @@ final class StatementAccesses {
     } catch (ServiceException invalid) {
       // The statement cannot run. Its operation reports the same error, at the statement's
       // position.
-      return RequestContext.EMPTY;
+      plan = null;
     }
-    return plan == null ? RequestContext.EMPTY : plan.context(table);
+    return plan == null ? List.of(RequestContext.EMPTY) : plan.contexts(table);
   }
 
   private static List<Access> withoutPlan(BoundStatement statement) {
     Statement syntax = statement.syntax();
     if (syntax instanceof Statement.Select select) {
       return List.of(select(select.table(), select.index(), !select.columns().isEmpty()));
-    } else if (syntax instanceof Statement.Insert) {
-      return List.of(Access.table("PartiQLInsert", syntax.table()));
     }
     boolean returnsItem = statement.request().returnsItemOnFailure();
     Access access;
     if (syntax instanceof Statement.Exists) {
       // AWS names no action for EXISTS. It needs what a SELECT that reveals as much would need.
-      access = select(syntax.table(), null, !returnsItem).with(fullTableScan(false));
+      access = select(syntax.table(), null, !returnsItem);
+    } else if (syntax instanceof Statement.Insert) {
+      access = Access.table("PartiQLInsert", syntax.table());
     } else {
       access =
           Access.table(
@@ -69,9 +91,5 @@ final class StatementAccesses {
   private static Access select(TableRef table, @Nullable String index, boolean hasColumns) {
     return Access.index("PartiQLSelect", table, index)
         .with(ItemContexts.select(null, hasColumns, index));
-  }
-
-  static RequestContext fullTableScan(boolean scans) {
-    return ItemContexts.of(ConditionKeys.FULL_TABLE_SCAN, Boolean.toString(scans));
   }
 }

@@ -4,13 +4,15 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
-import io.stillpoint.engine.policy.RequestContext;
+import io.stillpoint.engine.dynamodb.CallPart;
+import io.stillpoint.engine.request.ApiOperation;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.protocol.partiql.BoundStatement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 
 /**
  * A call that runs statements. The dispatcher authorizes it by those statements, so the body must
@@ -36,8 +38,9 @@ interface StatementCall extends Call {
     return !isReadOnly() && statements().stream().anyMatch(BoundStatement::isSelect);
   }
 
-  /** A call that runs several statements, which have the {@code shared} condition keys. */
-  record Multiple(List<BoundStatement> statements, RequestContext shared, Body body)
+  /** A call that runs several statements, each of which is the part at the same position. */
+  record Multiple(
+      ApiOperation operation, List<BoundStatement> statements, List<CallPart> parts, Body body)
       implements StatementCall {
     @Override
     public List<Access> accesses() {
@@ -45,9 +48,9 @@ interface StatementCall extends Call {
         // No statement of the batch could be parsed, so it names no table.
         return List.of(Access.account("PartiQLSelect"));
       }
-      return statements.stream()
-          .flatMap(statement -> StatementAccesses.ofPoint(statement).stream())
-          .map(access -> access.with(shared))
+      return IntStream.range(0, statements.size())
+          .mapToObj(i -> StatementAccesses.ofPart(statements.get(i), operation, parts.get(i)))
+          .flatMap(List::stream)
           .toList();
     }
 

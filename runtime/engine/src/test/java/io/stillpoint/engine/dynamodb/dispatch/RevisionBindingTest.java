@@ -244,16 +244,29 @@ class RevisionBindingTest {
     other.create("FarToo");
     other.awaitActive("FarToo");
     other.client.ok("UpdateItem", KEY);
-    assertDenied(
-        red,
-        "BatchExecuteStatement",
-        "{'Statements':[" + DELETE + "," + DELETE.replace("Far", "FarToo") + "]}");
+
     assertDenied(
         red,
         "BatchWriteItem",
         "{'RequestItems':{'Far':[{'DeleteRequest':{'Key':{'h':{'S':'a'}}}}],'FarToo':"
             + PUTS
             + "}}");
+    assertTrue(other.client.ok("GetItem", KEY).contains("Item"), "[IAM-2/whole]");
+  }
+
+  @Test
+  void cancelsTransactionAtTheStatementThatTheGuardDenies() {
+    other.create("FarToo");
+    other.awaitActive("FarToo");
+    tag(ARN + "Too", "red");
+    String transaction =
+        "{'TransactStatements':[" + DELETE.replace("Far", "FarToo") + "," + DELETE + "]}";
+    assertAllowed(red, "ExecuteTransaction", transaction);
+    other.client.ok("UpdateItem", KEY);
+    tag(ARN, "blue");
+
+    String reply = red.fails("ExecuteTransaction", transaction);
+    assertTrue(reply.matches("TransactionCanceled.*\\[None, AccessDenied]"), reply);
     assertTrue(other.client.ok("GetItem", KEY).contains("Item"), "[IAM-2/whole]");
   }
 
