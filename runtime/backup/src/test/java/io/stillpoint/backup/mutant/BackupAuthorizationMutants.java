@@ -12,13 +12,14 @@ final class BackupAuthorizationMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.ofEngine(
-                "authorization loses the guard with the deadline",
+                "authorization loses the guard with the context",
                 "io.stillpoint.backup.GuardCoverageTest#consultsGuardInEveryOperation",
                 "IAM-2/guarded")
             .edit(
                 "backup/request/TransferOperations.java",
-                "request.table(), deadline)",
-                "request.table(), new io.stillpoint.api.storage.Deadline(deadline.nanoTime()))"),
+                "request.table(), context)",
+                "request.table(), io.stillpoint.engine.catalog.CallContext.forBackground("
+                    + "context.account(), context.deadline()))"),
         Mutant.ofEngine(
                 "authorization skips a restore's source",
                 TEST + "needsSourceAndTargetToRestore",

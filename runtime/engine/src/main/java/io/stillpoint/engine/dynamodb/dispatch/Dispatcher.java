@@ -310,22 +310,21 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
         return;
       }
       permits = entered;
-      CallContext context =
-          CallContext.forRequest(
-              account(), Deadline.after(timeout), authorization.guard(), timer, responseMemory);
+      Deadline deadline = Deadline.after(timeout);
       Consumer<Deadline> byLatest = authorization.byLatest();
       CompletionStage<Bytes> body =
           byLatest == null
-              ? run(call, context)
+              ? run(call, authorization, deadline)
               : Stages.call(
-                      () ->
-                          CompletableFuture.runAsync(
-                              () -> byLatest.accept(context.deadline()), workers))
-                  .thenCompose(allowed -> run(call, context));
+                      () -> CompletableFuture.runAsync(() -> byLatest.accept(deadline), workers))
+                  .thenCompose(allowed -> run(call, authorization, deadline));
       body.whenComplete(this::finish);
     }
 
-    private CompletionStage<Bytes> run(Call call, CallContext context) {
+    private CompletionStage<Bytes> run(Call call, Authorization authorization, Deadline deadline) {
+      CallContext context =
+          CallContext.forRequest(
+              account(), deadline, authorization.guard().get(), timer, responseMemory);
       Supplier<CompletionStage<Bytes>> run = () -> call.run(context);
       return Stages.call(call.isBlocking() ? () -> runOnWorker(run) : run);
     }
