@@ -22,6 +22,7 @@ import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.WriteNotices;
 import io.stillpoint.engine.deployment.TestDeployment;
+import io.stillpoint.engine.item.evaluation.Evaluator;
 import io.stillpoint.engine.item.write.ItemWriter;
 import io.stillpoint.engine.item.write.Precondition;
 import io.stillpoint.engine.item.write.PutAction;
@@ -180,7 +181,9 @@ class IdleTableTest extends DeploymentsFixture {
       tables.cache(LocatedTable.of("local", server.stored(TABLE)), clock.after(Duration.ofDays(1)));
       Executor workers = ForkJoinPool.commonPool();
       Stages.await(
-          new ItemWriter(new TableAccess(backends, tables, workers), new WriteCommitter(workers))
+          new ItemWriter(
+                  new TableAccess(backends, tables, workers),
+                  new WriteCommitter(workers, Evaluator.on(workers)))
               .write(
                   TableRef.of(TABLE),
                   new PutAction(StoredItem.of(item), Precondition.NONE),

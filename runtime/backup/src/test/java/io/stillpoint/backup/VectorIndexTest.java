@@ -402,7 +402,7 @@ class VectorIndexTest extends VerifyFixture {
               ServiceException.class,
               () ->
                   Stages.await(
-                      new RangeReader(access, null, new KeyReadLimiter())
+                      new RangeReader(access, null, null, new KeyReadLimiter())
                           .search(
                               spec,
                               CallContext.forBackground(ACCOUNT, deadline).withMemory(memory))));

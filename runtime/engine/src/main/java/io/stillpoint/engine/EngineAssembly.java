@@ -13,6 +13,7 @@ import io.stillpoint.engine.dynamodb.authorization.Authorizer;
 import io.stillpoint.engine.dynamodb.batch.BatchGetItemOperation;
 import io.stillpoint.engine.dynamodb.batch.BatchWriteItemOperation;
 import io.stillpoint.engine.dynamodb.dispatch.Dispatcher;
+import io.stillpoint.engine.dynamodb.dispatch.FairPool;
 import io.stillpoint.engine.dynamodb.dispatch.OperationRegistry;
 import io.stillpoint.engine.dynamodb.dispatch.RequestListener;
 import io.stillpoint.engine.dynamodb.dispatch.SlowRequestLog;
@@ -27,6 +28,7 @@ import io.stillpoint.engine.dynamodb.query.ScanOperation;
 import io.stillpoint.engine.dynamodb.query.SearchVectorsOperation;
 import io.stillpoint.engine.dynamodb.transaction.TransactGetItemsOperation;
 import io.stillpoint.engine.dynamodb.transaction.TransactWriteItemsOperation;
+import io.stillpoint.engine.item.evaluation.Evaluator;
 import io.stillpoint.engine.item.read.CollectionSizes;
 import io.stillpoint.engine.item.read.ItemReader;
 import io.stillpoint.engine.item.read.KeyReadLimiter;
@@ -51,6 +53,8 @@ public final class EngineAssembly implements AutoCloseable {
   private static final int MAX_WORKERS = 512;
 
   private final WorkerPool workers = WorkerPool.withoutQueue("stillpoint-call", MAX_WORKERS);
+  private final FairPool evaluators =
+      new FairPool("stillpoint-evaluate", Evaluator.THREADS_PER_ACCOUNT);
   private final Dispatcher dispatcher;
   private final OperationRegistry operationRegistry;
   private final TokenSweeper tokenSweeper;
@@ -81,14 +85,15 @@ public final class EngineAssembly implements AutoCloseable {
 
     TableAccess access = new TableAccess(backends, tables, workers);
     tokenSweeper = new TokenSweeper(access, backends.batchSizers(), clock);
-    WriteCommitter committer = new WriteCommitter(access.workers());
+    Evaluator evaluator = new Evaluator(evaluators::forAccount);
+    WriteCommitter committer = new WriteCommitter(workers, evaluator);
     TransactionAffinity affinity = new TransactionAffinity(metadata, clock);
     KeyReadLimiter keyReads = new KeyReadLimiter();
     FanOut fanOut = new FanOut();
     DataPlane engine =
         new DataPlane(
-            new ItemReader(access, meter, keyReads, fanOut),
-            new RangeReader(access, meter, keyReads),
+            new ItemReader(access, evaluator, meter, keyReads, fanOut),
+            new RangeReader(access, evaluator, meter, keyReads),
             new ItemWriter(access, committer, meter, fanOut),
             new TransactionWriter(access, committer, meter, tokenSweeper, affinity, clock),
             new CollectionSizes(access, fanOut),
@@ -145,6 +150,7 @@ public final class EngineAssembly implements AutoCloseable {
   @Override
   public void close() {
     dispatcher.close();
+    evaluators.close();
     workers.close();
   }
 }

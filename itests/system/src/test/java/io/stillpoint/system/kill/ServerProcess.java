@@ -165,7 +165,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** Returns the ID of the current process. */
-  long pid() {
+  public long pid() {
     return process.pid();
   }
 
@@ -304,7 +304,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** Sends SIGTERM and returns the exit status. */
-  int stop() throws InterruptedException {
+  public int stop() throws InterruptedException {
     process.destroy();
     return awaitExit();
   }

@@ -142,7 +142,7 @@ public final class ItemContexts {
 
     public AttributeNames add(KeyLookup lookup) {
       lookup.keys().forEach(key -> add(key.keySet()));
-      return add(lookup.projection());
+      return add(lookup.filter()).add(lookup.projection());
     }
 
     /** Also adds what an update only reads, since {@code SET a = b} would reveal {@code b}. */

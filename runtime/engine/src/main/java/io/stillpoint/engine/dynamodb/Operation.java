@@ -12,11 +12,4 @@ public interface Operation {
    * @throws io.stillpoint.protocol.error.ServiceException if the request is invalid
    */
   Call parse(Caller caller, Json.Obj body);
-
-  /**
-   * Estimates the heap in bytes that {@link #parse} needs beyond what the body's JSON is charged.
-   */
-  default long extraMemory(Json.Obj body) {
-    return 0;
-  }
 }

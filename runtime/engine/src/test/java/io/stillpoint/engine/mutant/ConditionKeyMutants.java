@@ -60,7 +60,7 @@ final class ConditionKeyMutants {
         mutant("the filter of a paged SELECT is ignored", "declaresSelectStatements")
             .edit("dynamodb/partiql/PagedSelect.java", "names.add(filter)", "names"),
         mutant("the filter of a SELECT by key is ignored", "declaresSelectStatements")
-            .edit("dynamodb/partiql/PointRead.java", ".add(filter)", ""),
+            .edit("dynamodb/ItemContexts.java", "add(lookup.filter()).", ""),
         mutant("another plan is judged than is run", "declaresThePartitionThatIsRead")
             .edit(
                 "dynamodb/partiql/ExecuteStatementOperation.java",

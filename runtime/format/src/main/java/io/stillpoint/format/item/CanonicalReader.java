@@ -36,6 +36,9 @@ final class CanonicalReader {
   /** The most names and values, at any depth, of a container that is decoded. Any vector fits. */
   private static final int MAX_DECODED_VALUES = 5_000;
 
+  /** A longer name stays decoded, because each lookup in its map may compare it. */
+  private static final int MAX_ENCODED_NAME_LENGTH = 256;
+
   private final byte[] in;
   private int position;
   private int valuesRead;
@@ -105,7 +108,7 @@ final class CanonicalReader {
     private int[] offsets = new int[8];
     private int count;
 
-    /** Elements that are encoded containers, by offset. An access need not scan them again. */
+    /** Encoded containers and long names, by offset. An access need not scan them again. */
     private final Map<Integer, T> large = new HashMap<>();
 
     Elements(Function<CanonicalReader, T> decoder) {
@@ -120,7 +123,8 @@ final class CanonicalReader {
         offsets = Arrays.copyOf(offsets, 2 * count);
       }
       offsets[count++] = offset;
-      if (isLargeSince(before)) {
+      if (isLargeSince(before)
+          || (element instanceof String name && name.length() > MAX_ENCODED_NAME_LENGTH)) {
         large.put(offset, element);
       }
       if (isLarge()) {

@@ -1,6 +1,7 @@
 package io.stillpoint.protocol.expression;
 
 import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.ItemSize;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.Syntax.Step;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ final class Binding {
   private final Placeholders placeholders;
   private final List<String> attributes = new ArrayList<>();
   private final Set<String> nestedAttributes = new HashSet<>();
+  private long weight;
 
   Binding(ExpressionKind kind, Placeholders placeholders) {
     this.kind = kind;
@@ -36,6 +38,7 @@ final class Binding {
           "The document path has too many nesting levels; nesting levels: " + elements.size());
     }
     DocumentPath bound = new DocumentPath(elements);
+    weight++;
     attributes.add(bound.topLevel());
     if (bound.isNested()) {
       nestedAttributes.add(bound.topLevel());
@@ -54,9 +57,20 @@ final class Binding {
   }
 
   AttributeValue value(Syntax.Value value) {
-    return value instanceof Syntax.Literal literal
-        ? literal.value()
-        : placeholders.value(kind, ((Syntax.ValuePlaceholder) value).placeholder());
+    AttributeValue bound =
+        value instanceof Syntax.Literal literal
+            ? literal.value()
+            : placeholders.value(kind, ((Syntax.ValuePlaceholder) value).placeholder());
+    // One large value can be used hundreds of times, so the measuring must end.
+    if (weight < Weighted.MAX) {
+      weight += 1 + ItemSize.of(bound) / Weighted.BYTES_PER_UNIT;
+    }
+    return bound;
+  }
+
+  /** Returns the {@link Weighted#weight} of the operands resolved so far. */
+  long weight() {
+    return Math.min(weight, Weighted.MAX);
   }
 
   /** Returns the attributes referenced by the paths resolved so far. */

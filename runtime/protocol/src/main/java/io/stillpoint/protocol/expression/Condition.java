@@ -1,5 +1,6 @@
 package io.stillpoint.protocol.expression;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.format.item.AttributeValue;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -8,27 +9,33 @@ import java.util.function.Predicate;
  * Evaluates a ConditionExpression or FilterExpression whose placeholders have been resolved.
  * Immutable and thread-safe.
  */
-public final class Condition {
+public final class Condition implements Weighted {
   private final ExpressionKind kind;
-  private final Predicate<Map<String, AttributeValue>> test;
+  private final Predicate<Scope> test;
   private final ReferencedAttributes attributes;
+  private final long weight;
 
-  Condition(
-      ExpressionKind kind,
-      Predicate<Map<String, AttributeValue>> test,
-      ReferencedAttributes attributes) {
+  /** Compiles a condition, whose operands the binding records. */
+  Condition(ExpressionKind kind, Syntax expression, Binding binding) {
     this.kind = kind;
-    this.test = test;
-    this.attributes = attributes;
+    test = new ConditionBinder(binding).condition(expression);
+    attributes = binding.attributes();
+    weight = binding.weight();
   }
 
   /**
    * Evaluates the condition against an item.
    *
    * @param item the item's attributes, or an empty map if the item does not exist
+   * @throws EvaluationTimeoutException if the deadline passes
    */
-  public boolean test(Map<String, AttributeValue> item) {
-    return test.test(item);
+  public boolean test(Map<String, AttributeValue> item, Deadline deadline) {
+    return test.test(new Scope(item, deadline));
+  }
+
+  @Override
+  public long weight() {
+    return weight;
   }
 
   /** Returns the attributes that the condition references. */

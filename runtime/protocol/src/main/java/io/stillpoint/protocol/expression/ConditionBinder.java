@@ -5,7 +5,6 @@ import io.stillpoint.format.item.Numbers;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -23,14 +22,14 @@ final class ConditionBinder {
     this.binding = binding;
   }
 
-  Predicate<Map<String, AttributeValue>> condition(Syntax expression) {
+  Predicate<Scope> condition(Syntax expression) {
     if (expression instanceof Syntax.And and) {
-      List<Predicate<Map<String, AttributeValue>>> parts = conditions(and.parts());
-      return item -> evaluateParts(parts, item, true);
+      List<Predicate<Scope>> parts = conditions(and.parts());
+      return scope -> evaluateParts(parts, scope, true);
     }
     if (expression instanceof Syntax.Or or) {
-      List<Predicate<Map<String, AttributeValue>>> parts = conditions(or.parts());
-      return item -> evaluateParts(parts, item, false);
+      List<Predicate<Scope>> parts = conditions(or.parts());
+      return scope -> evaluateParts(parts, scope, false);
     }
     if (expression instanceof Syntax.Not not) {
       return condition(not.part()).negate();
@@ -48,8 +47,8 @@ final class ConditionBinder {
   }
 
   // This method and evaluateParts use loops because streams need far more stack per nesting level.
-  private List<Predicate<Map<String, AttributeValue>>> conditions(List<Syntax> parts) {
-    List<Predicate<Map<String, AttributeValue>>> conditions = new ArrayList<>(parts.size());
+  private List<Predicate<Scope>> conditions(List<Syntax> parts) {
+    List<Predicate<Scope>> conditions = new ArrayList<>(parts.size());
     for (Syntax part : parts) {
       conditions.add(condition(part));
     }
@@ -59,28 +58,25 @@ final class ConditionBinder {
   /**
    * Evaluates the parts as a conjunction if {@code all} is true, and as a disjunction otherwise.
    */
-  private static boolean evaluateParts(
-      List<Predicate<Map<String, AttributeValue>>> parts,
-      Map<String, AttributeValue> item,
-      boolean all) {
-    for (Predicate<Map<String, AttributeValue>> part : parts) {
-      if (part.test(item) != all) {
+  private static boolean evaluateParts(List<Predicate<Scope>> parts, Scope scope, boolean all) {
+    for (Predicate<Scope> part : parts) {
+      if (part.test(scope) != all) {
         return !all;
       }
     }
     return all;
   }
 
-  private Predicate<Map<String, AttributeValue>> comparison(Syntax.Comparison comparison) {
+  private Predicate<Scope> comparison(Syntax.Comparison comparison) {
     String operator = comparison.operator();
     Operand left = operand(comparison.left());
     Operand right = operand(comparison.right());
     requireDistinct(operator, left, List.of(right));
     if (operator.equals("=")) {
-      return item -> Values.equal(left.evaluate(item), right.evaluate(item));
+      return scope -> Values.equal(left.evaluate(scope), right.evaluate(scope));
     }
     if (operator.equals("<>")) {
-      return item -> !Values.equal(left.evaluate(item), right.evaluate(item));
+      return scope -> !Values.equal(left.evaluate(scope), right.evaluate(scope));
     }
     requireOrdered(operator, left, right);
     IntPredicate accepted =
@@ -90,13 +86,13 @@ final class ConditionBinder {
           case ">" -> order -> order > 0;
           default -> order -> order >= 0;
         };
-    return item -> {
-      OptionalInt order = Values.compare(left.evaluate(item), right.evaluate(item));
+    return scope -> {
+      OptionalInt order = Values.compare(left.evaluate(scope), right.evaluate(scope));
       return order.isPresent() && accepted.test(order.getAsInt());
     };
   }
 
-  private Predicate<Map<String, AttributeValue>> between(Syntax.Between between) {
+  private Predicate<Scope> between(Syntax.Between between) {
     Operand operand = operand(between.operand());
     Operand lower = operand(between.lower());
     Operand upper = operand(between.upper());
@@ -105,10 +101,10 @@ final class ConditionBinder {
     if (lower instanceof Operand.Constant a && upper instanceof Operand.Constant b) {
       requireBounds(a.value(), b.value());
     }
-    return item -> {
-      AttributeValue value = operand.evaluate(item);
-      OptionalInt toLower = Values.compare(value, lower.evaluate(item));
-      OptionalInt toUpper = Values.compare(value, upper.evaluate(item));
+    return scope -> {
+      AttributeValue value = operand.evaluate(scope);
+      OptionalInt toLower = Values.compare(value, lower.evaluate(scope));
+      OptionalInt toUpper = Values.compare(value, upper.evaluate(scope));
       return toLower.orElse(-1) >= 0 && toUpper.orElse(1) <= 0;
     };
   }
@@ -145,7 +141,7 @@ final class ConditionBinder {
     return "AttributeValue: {" + bound.type() + ":" + value + "}";
   }
 
-  private Predicate<Map<String, AttributeValue>> in(Syntax.In in) {
+  private Predicate<Scope> in(Syntax.In in) {
     Operand operand = operand(in.operand());
     List<Operand> candidates = in.candidates().stream().map(this::operand).toList();
     if (candidates.size() > MAX_IN_OPERANDS) {
@@ -154,10 +150,10 @@ final class ConditionBinder {
               + candidates.size());
     }
     requireDistinct("IN", operand, candidates);
-    return item -> {
-      AttributeValue value = operand.evaluate(item);
+    return scope -> {
+      AttributeValue value = operand.evaluate(scope);
       return candidates.stream()
-          .anyMatch(candidate -> Values.equal(value, candidate.evaluate(item)));
+          .anyMatch(candidate -> Values.equal(value, candidate.evaluate(scope)));
     };
   }
 
@@ -184,7 +180,7 @@ final class ConditionBinder {
     return new Operand.Size(arguments.get(0));
   }
 
-  private Predicate<Map<String, AttributeValue>> call(Syntax.Call call) {
+  private Predicate<Scope> call(Syntax.Call call) {
     return switch (call.function()) {
       case "attribute_exists" -> exists(call);
       case "attribute_not_exists" -> exists(call).negate();
@@ -194,17 +190,17 @@ final class ConditionBinder {
         List<Operand> operands = distinctArguments(call);
         Operand whole = operands.get(0);
         Operand part = operands.get(1);
-        yield item -> Values.contains(whole.evaluate(item), part.evaluate(item));
+        yield scope -> Values.contains(whole.evaluate(scope), part.evaluate(scope));
       }
     };
   }
 
-  private Predicate<Map<String, AttributeValue>> exists(Syntax.Call call) {
+  private Predicate<Scope> exists(Syntax.Call call) {
     DocumentPath path = binding.requirePath(call.function(), arguments(call, 1).get(0));
-    return item -> path.valueIn(item) != null;
+    return scope -> scope.valueAt(path) != null;
   }
 
-  private Predicate<Map<String, AttributeValue>> beginsWith(Syntax.Call call) {
+  private Predicate<Scope> beginsWith(Syntax.Call call) {
     List<Operand> operands = distinctArguments(call);
     for (Operand operand : operands) {
       AttributeValue.Type type = operand.type();
@@ -214,10 +210,10 @@ final class ConditionBinder {
     }
     Operand whole = operands.get(0);
     Operand prefix = operands.get(1);
-    return item -> Values.beginsWith(whole.evaluate(item), prefix.evaluate(item));
+    return scope -> Values.beginsWith(whole.evaluate(scope), prefix.evaluate(scope));
   }
 
-  private Predicate<Map<String, AttributeValue>> attributeType(Syntax.Call call) {
+  private Predicate<Scope> attributeType(Syntax.Call call) {
     List<Operand> operands = distinctArguments(call);
     Operand operand = operands.get(0);
     AttributeValue.Type given = operands.get(1).type();
@@ -236,8 +232,8 @@ final class ConditionBinder {
                         "Invalid attribute type name found; type: "
                             + name.value()
                             + ", valid types: {B,NULL,SS,BOOL,L,BS,N,NS,S,M}"));
-    return item -> {
-      AttributeValue value = operand.evaluate(item);
+    return scope -> {
+      AttributeValue value = operand.evaluate(scope);
       return value != null && value.type() == type;
     };
   }

@@ -7,17 +7,24 @@ import java.util.List;
 /**
  * Parses expressions, caches their syntax trees, and binds them to a request's placeholders.
  *
- * <p>The cache holds about {@value #MAX_ENTRIES} expressions of at most 4 KB each. Invalid
- * expressions are not cached. Thread-safe.
+ * <p>Invalid expressions are not cached. Thread-safe.
  */
 public final class ExpressionCache {
-  private static final int MAX_ENTRIES = 2_000;
+  /** A syntax tree takes up to 100 bytes for each character of its text. */
+  private static final int MAX_CHARACTERS = 128 * 1024;
+
+  /** The overhead of an entry, in characters. */
+  private static final int ENTRY_CHARACTERS = 64;
 
   private record Key(ExpressionKind kind, String text) {}
 
   // Eviction runs on the calling thread: a common-pool thread could keep this bundle loaded.
   private final Cache<Key, Syntax> parsed =
-      Caffeine.newBuilder().maximumSize(MAX_ENTRIES).executor(Runnable::run).build();
+      Caffeine.newBuilder()
+          .maximumWeight(MAX_CHARACTERS)
+          .weigher((Key key, Syntax tree) -> ENTRY_CHARACTERS + key.text().length())
+          .executor(Runnable::run)
+          .build();
 
   /**
    * Binds a ConditionExpression or FilterExpression.
@@ -31,10 +38,7 @@ public final class ExpressionCache {
         && kind != ExpressionKind.QUERY_FILTER) {
       throw new IllegalArgumentException(kind + " is not a condition or filter expression");
     }
-    Syntax expression = parse(kind, source);
-    Binding binding = new Binding(kind, placeholders);
-    var test = new ConditionBinder(binding).condition(expression);
-    return new Condition(kind, test, binding.attributes());
+    return new Condition(kind, parse(kind, source), new Binding(kind, placeholders));
   }
 
   /**
@@ -57,7 +61,7 @@ public final class ExpressionCache {
     Syntax.Projected expression = (Syntax.Projected) parse(ExpressionKind.PROJECTION, source);
     Binding binding = new Binding(ExpressionKind.PROJECTION, placeholders);
     List<DocumentPath> paths = expression.paths().stream().map(binding::path).toList();
-    return new Projection(PathTree.of(paths, binding), binding.attributes());
+    return new Projection(PathTree.of(paths, binding), binding);
   }
 
   /**

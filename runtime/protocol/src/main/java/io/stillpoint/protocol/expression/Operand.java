@@ -6,7 +6,6 @@ import io.stillpoint.protocol.error.ServiceException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +18,7 @@ sealed interface Operand {
    * @throws ServiceException if an update function receives the wrong type, or a sum is out of
    *     range
    */
-  @Nullable AttributeValue evaluate(Map<String, AttributeValue> item);
+  @Nullable AttributeValue evaluate(Scope scope);
 
   /** Returns the operand's static type, or null if the type depends on the item. */
   default AttributeValue.@Nullable Type type() {
@@ -29,16 +28,16 @@ sealed interface Operand {
   /** A document path. */
   record Reference(DocumentPath path) implements Operand {
     @Override
-    public @Nullable AttributeValue evaluate(Map<String, AttributeValue> item) {
-      return path.valueIn(item);
+    public @Nullable AttributeValue evaluate(Scope scope) {
+      return scope.valueAt(path);
     }
   }
 
   /** A value of ExpressionAttributeValues. */
   record Constant(AttributeValue value) implements Operand {
     @Override
-    public AttributeValue evaluate(Map<String, AttributeValue> item) {
-      return value;
+    public AttributeValue evaluate(Scope scope) {
+      return scope.constant(value);
     }
 
     @Override
@@ -48,10 +47,10 @@ sealed interface Operand {
   }
 
   /** A condition as a Boolean value, which only PartiQL allows. */
-  record Truth(Predicate<Map<String, AttributeValue>> condition) implements Operand {
+  record Truth(Predicate<Scope> condition) implements Operand {
     @Override
-    public AttributeValue evaluate(Map<String, AttributeValue> item) {
-      return new AttributeValue.Bool(condition.test(item));
+    public AttributeValue evaluate(Scope scope) {
+      return new AttributeValue.Bool(condition.test(scope));
     }
 
     @Override
@@ -63,8 +62,8 @@ sealed interface Operand {
   /** {@code size(argument)}. */
   record Size(Operand argument) implements Operand {
     @Override
-    public @Nullable AttributeValue evaluate(Map<String, AttributeValue> item) {
-      return Values.size(argument.evaluate(item));
+    public @Nullable AttributeValue evaluate(Scope scope) {
+      return Values.size(argument.evaluate(scope));
     }
 
     @Override
@@ -76,18 +75,18 @@ sealed interface Operand {
   /** {@code if_not_exists(path, otherwise)}. */
   record IfNotExists(DocumentPath path, Operand otherwise) implements Operand {
     @Override
-    public @Nullable AttributeValue evaluate(Map<String, AttributeValue> item) {
-      AttributeValue present = path.valueIn(item);
-      return present != null ? present : otherwise.evaluate(item);
+    public @Nullable AttributeValue evaluate(Scope scope) {
+      AttributeValue present = scope.valueAt(path);
+      return present != null ? present : otherwise.evaluate(scope);
     }
   }
 
   /** {@code list_append(first, second)}. */
   record ListAppend(Operand first, Operand second) implements Operand {
     @Override
-    public @Nullable AttributeValue evaluate(Map<String, AttributeValue> item) {
-      AttributeValue.L head = require(AttributeValue.L.class, first.evaluate(item));
-      AttributeValue.L tail = require(AttributeValue.L.class, second.evaluate(item));
+    public @Nullable AttributeValue evaluate(Scope scope) {
+      AttributeValue.L head = require(AttributeValue.L.class, first.evaluate(scope));
+      AttributeValue.L tail = require(AttributeValue.L.class, second.evaluate(scope));
       if (head == null || tail == null) {
         return null;
       }
@@ -100,9 +99,9 @@ sealed interface Operand {
   /** {@code left + right} or {@code left - right}. */
   record Arithmetic(boolean minus, Operand left, Operand right) implements Operand {
     @Override
-    public @Nullable AttributeValue evaluate(Map<String, AttributeValue> item) {
-      AttributeValue.N a = require(AttributeValue.N.class, left.evaluate(item));
-      AttributeValue.N b = require(AttributeValue.N.class, right.evaluate(item));
+    public @Nullable AttributeValue evaluate(Scope scope) {
+      AttributeValue.N a = require(AttributeValue.N.class, left.evaluate(scope));
+      AttributeValue.N b = require(AttributeValue.N.class, right.evaluate(scope));
       if (a == null || b == null) {
         return null;
       }

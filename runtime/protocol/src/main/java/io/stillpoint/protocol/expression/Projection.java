@@ -1,11 +1,12 @@
 package io.stillpoint.protocol.expression;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.format.item.AttributeValue;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,22 +16,36 @@ import org.jspecify.annotations.Nullable;
  * selected elements, in their original order and without gaps. This is DynamoDB's observed
  * behavior; the Developer Guide does not specify it.
  */
-public final class Projection {
-  private final UnaryOperator<Map<String, AttributeValue>> select;
+public final class Projection implements Weighted {
+  private final BiFunction<Map<String, AttributeValue>, Deadline, Map<String, AttributeValue>>
+      select;
   private final ReferencedAttributes attributes;
+  private final long weight;
 
-  Projection(PathTree paths, ReferencedAttributes attributes) {
-    this(item -> pick(item, paths), attributes);
+  Projection(PathTree paths, Binding binding) {
+    this((item, deadline) -> pick(item, paths, deadline), binding);
   }
 
-  Projection(UnaryOperator<Map<String, AttributeValue>> select, ReferencedAttributes attributes) {
+  Projection(
+      BiFunction<Map<String, AttributeValue>, Deadline, Map<String, AttributeValue>> select,
+      Binding binding) {
     this.select = select;
-    this.attributes = attributes;
+    attributes = binding.attributes();
+    weight = binding.weight();
   }
 
-  /** Returns the selected parts of an item, or an empty map if no path matches. */
-  public Map<String, AttributeValue> apply(Map<String, AttributeValue> item) {
-    return select.apply(item);
+  /**
+   * Returns the selected parts of an item, or an empty map if no path matches.
+   *
+   * @throws EvaluationTimeoutException if the deadline passes
+   */
+  public Map<String, AttributeValue> apply(Map<String, AttributeValue> item, Deadline deadline) {
+    return select.apply(item, deadline);
+  }
+
+  @Override
+  public long weight() {
+    return weight;
   }
 
   /** Returns the attributes that the projection references. */
@@ -38,14 +53,14 @@ public final class Projection {
     return attributes;
   }
 
-  private static Map<String, AttributeValue> pick(
-      Map<String, AttributeValue> from, PathTree paths) {
+  static Map<String, AttributeValue> pick(
+      Map<String, AttributeValue> from, PathTree paths, Deadline deadline) {
     Map<String, AttributeValue> picked = new LinkedHashMap<>();
     paths
         .attributes()
         .forEach(
             (name, subtree) -> {
-              AttributeValue value = pick(from.get(name), subtree);
+              AttributeValue value = pick(from.get(name), subtree, deadline);
               if (value != null) {
                 picked.put(name, value);
               }
@@ -53,29 +68,32 @@ public final class Projection {
     return picked;
   }
 
-  private static @Nullable AttributeValue pick(@Nullable AttributeValue from, PathTree paths) {
+  private static @Nullable AttributeValue pick(
+      @Nullable AttributeValue from, PathTree paths, Deadline deadline) {
+    EvaluationTimeoutException.check(deadline);
     if (from == null || paths.isLeaf()) {
       return from;
     }
     if (from instanceof AttributeValue.M map) {
-      Map<String, AttributeValue> picked = pick(map.values(), paths);
+      Map<String, AttributeValue> picked = pick(map.values(), paths, deadline);
       return picked.isEmpty() ? null : new AttributeValue.M(picked);
     }
     if (from instanceof AttributeValue.L list) {
-      List<AttributeValue> picked = pick(list.values(), paths);
+      List<AttributeValue> picked = pick(list.values(), paths, deadline);
       return picked.isEmpty() ? null : new AttributeValue.L(picked);
     }
     return null;
   }
 
-  private static List<AttributeValue> pick(List<AttributeValue> from, PathTree paths) {
+  private static List<AttributeValue> pick(
+      List<AttributeValue> from, PathTree paths, Deadline deadline) {
     List<AttributeValue> picked = new ArrayList<>();
     paths
         .elements()
         .headMap(from.size())
         .forEach(
             (index, subtree) -> {
-              AttributeValue value = pick(from.get(index), subtree);
+              AttributeValue value = pick(from.get(index), subtree, deadline);
               if (value != null) {
                 picked.add(value);
               }

@@ -29,8 +29,7 @@ public final class SearchCondition {
   private final Map<String, AttributeValue> equalities = new HashMap<>();
 
   SearchCondition(Syntax expression, Binding binding) {
-    var test = new ConditionBinder(binding).condition(expression);
-    filter = new Condition(ExpressionKind.SEARCH_CONDITION, test, binding.attributes());
+    filter = new Condition(ExpressionKind.SEARCH_CONDITION, expression, binding);
     if (!filter.attributes().nested().isEmpty()) {
       throw binding.invalid("Only top-level attributes are allowed");
     }

@@ -15,9 +15,7 @@ import java.util.Map;
 public record StatementBinder(Map<String, AttributeValue> values) {
   /** Binds a WHERE clause. */
   public Condition condition(Syntax where) {
-    Binding binding = newBinding();
-    var test = new ConditionBinder(binding).condition(where);
-    return new Condition(ExpressionKind.STATEMENT, test, binding.attributes());
+    return new Condition(ExpressionKind.STATEMENT, where, newBinding());
   }
 
   /** Binds the SET and REMOVE clauses. */
@@ -41,12 +39,13 @@ public record StatementBinder(Map<String, AttributeValue> values) {
     // Rejects overlapping paths, which could make a result far larger than its item.
     PathTree.of(List.copyOf(columns.values()), binding);
     return new Projection(
-        item -> {
+        (item, deadline) -> {
+          Scope scope = new Scope(item, deadline);
           Map<String, AttributeValue> row = new HashMap<>();
-          columns.forEach((name, path) -> row.computeIfAbsent(name, absent -> path.valueIn(item)));
+          columns.forEach((name, path) -> row.computeIfAbsent(name, absent -> scope.valueAt(path)));
           return row;
         },
-        binding.attributes());
+        binding);
   }
 
   private static String columnName(DocumentPath path) {

@@ -5,7 +5,6 @@ import io.stillpoint.protocol.error.ServiceException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +28,11 @@ sealed interface UpdateAction {
   /**
    * Evaluates the action.
    *
-   * @param item the item before the update; actions do not see each other's effects
+   * @param scope the item before the update; actions do not see each other's effects
    * @param current the item's value at the target path, or null
    * @throws io.stillpoint.protocol.error.ServiceException if an operand has the wrong type
    */
-  Effect effect(Map<String, AttributeValue> item, @Nullable AttributeValue current);
+  Effect effect(Scope scope, @Nullable AttributeValue current);
 
   /** Returns whether the action creates the item when it does not exist. */
   boolean createsItem();
@@ -41,8 +40,8 @@ sealed interface UpdateAction {
   /** {@code SET path = value}. */
   record Assign(Operand value) implements UpdateAction {
     @Override
-    public Effect effect(Map<String, AttributeValue> item, @Nullable AttributeValue current) {
-      AttributeValue result = value.evaluate(item);
+    public Effect effect(Scope scope, @Nullable AttributeValue current) {
+      AttributeValue result = value.evaluate(scope);
       return result == null ? new Effect.Missing() : new Effect.Put(result);
     }
 
@@ -55,7 +54,7 @@ sealed interface UpdateAction {
   /** {@code REMOVE path}. */
   record Remove() implements UpdateAction {
     @Override
-    public Effect effect(Map<String, AttributeValue> item, @Nullable AttributeValue current) {
+    public Effect effect(Scope scope, @Nullable AttributeValue current) {
       return new Effect.Remove();
     }
 
@@ -68,7 +67,7 @@ sealed interface UpdateAction {
   /** {@code ADD path value}: adds to a number or set, or stores the value if the path is absent. */
   record Add(AttributeValue value) implements UpdateAction {
     @Override
-    public Effect effect(Map<String, AttributeValue> item, @Nullable AttributeValue current) {
+    public Effect effect(Scope scope, @Nullable AttributeValue current) {
       if (current == null) {
         return new Effect.Put(value);
       }
@@ -109,7 +108,7 @@ sealed interface UpdateAction {
    */
   record Delete(AttributeValue value) implements UpdateAction {
     @Override
-    public Effect effect(Map<String, AttributeValue> item, @Nullable AttributeValue current) {
+    public Effect effect(Scope scope, @Nullable AttributeValue current) {
       if (current == null) {
         return new Effect.Keep();
       }
@@ -148,11 +147,11 @@ sealed interface UpdateAction {
   /** Checks the target's type before an action, with DynamoDB's error for AttributeUpdates. */
   record Typed(AttributeValue.Type type, UpdateAction action) implements UpdateAction {
     @Override
-    public Effect effect(Map<String, AttributeValue> item, @Nullable AttributeValue current) {
+    public Effect effect(Scope scope, @Nullable AttributeValue current) {
       if (current != null && current.type() != type) {
         throw ServiceException.validation("Type mismatch for attribute to update");
       }
-      return action.effect(item, current);
+      return action.effect(scope, current);
     }
 
     @Override

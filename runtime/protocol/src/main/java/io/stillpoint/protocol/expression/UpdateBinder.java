@@ -50,8 +50,7 @@ final class UpdateBinder {
     for (Clause clause : update.clauses()) {
       clause.actions().forEach(action -> actions.add(action(clause.kind(), action)));
     }
-    return new UpdateProgram(
-        targets, actions, tree, binding.attributes(), assignedBytes(update, targets));
+    return new UpdateProgram(targets, actions, tree, binding, assignedBytes(update, targets));
   }
 
   /** Sums the sizes in bytes of the SET clause's target names and of each use of a value. */
@@ -60,7 +59,7 @@ final class UpdateBinder {
     int actionIndex = 0;
     for (Clause clause : update.clauses()) {
       for (Action action : clause.actions()) {
-        if (clause.kind() == ClauseKind.SET) {
+        if (clause.kind() == ClauseKind.SET && size[0] <= ItemSize.MAX_ITEM_SIZE) {
           size[0] += Strings.utf8Length(targets.get(actionIndex).topLevel());
           visit(action.value(), path -> {}, value -> size[0] += ItemSize.of(binding.value(value)));
         }

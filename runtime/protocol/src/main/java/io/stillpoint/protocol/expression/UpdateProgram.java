@@ -1,6 +1,8 @@
 package io.stillpoint.protocol.expression;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.ItemSize;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.UpdateAction.Effect;
 import java.util.ArrayList;
@@ -18,24 +20,30 @@ import org.jspecify.annotations.Nullable;
  * list. Elements set beyond the end of a list are appended in index order (Developer Guide, "Update
  * expressions").
  */
-public final class UpdateProgram {
+public final class UpdateProgram implements Weighted {
+  /** DynamoDB's message for an update that makes an item too large. */
+  public static final String TOO_LARGE =
+      "Item size to update has exceeded the maximum allowed size";
+
   private final List<DocumentPath> targets;
   private final List<UpdateAction> actions;
   private final PathTree tree;
   private final ReferencedAttributes attributes;
   private final long assignedBytes;
+  private final long weight;
 
   /** Creates a program from parallel lists of targets and actions, and the trie of the targets. */
   UpdateProgram(
       List<DocumentPath> targets,
       List<UpdateAction> actions,
       PathTree tree,
-      ReferencedAttributes attributes,
+      Binding binding,
       long assignedBytes) {
     this.targets = List.copyOf(targets);
     this.actions = List.copyOf(actions);
     this.tree = tree;
-    this.attributes = attributes;
+    attributes = binding.attributes();
+    weight = binding.weight();
     this.assignedBytes = assignedBytes;
   }
 
@@ -49,9 +57,15 @@ public final class UpdateProgram {
 
   /**
    * Returns the size in bytes of the names and values in the SET clause, independent of any item.
+   * The count ends once it exceeds the item size limit.
    */
   public long assignedBytes() {
     return assignedBytes;
+  }
+
+  @Override
+  public long weight() {
+    return weight;
   }
 
   /** Returns all attributes that the update reads or writes. */
@@ -64,27 +78,49 @@ public final class UpdateProgram {
    *
    * @param key the item's key attributes
    * @param old the current item, or null if it does not exist
-   * @throws ServiceException if a path or operand type is invalid for this item
+   * @throws ServiceException if a path or operand type is invalid for this item, or the new values
+   *     alone exceed the item size limit
+   * @throws EvaluationTimeoutException if the deadline passes
    */
   public UpdateResult apply(
-      Map<String, AttributeValue> key, @Nullable Map<String, AttributeValue> old) {
-    Projection touched = new Projection(tree, attributes);
+      Map<String, AttributeValue> key,
+      @Nullable Map<String, AttributeValue> old,
+      Deadline deadline) {
     if (old == null && actions.stream().noneMatch(UpdateAction::createsItem)) {
       // Observed in DynamoDB: an update with only REMOVE and DELETE actions does not create an
       // item.
       return new UpdateResult(null, Map.of(), Map.of());
     }
     Map<String, AttributeValue> before = old == null ? key : old;
-    List<Effect> effects = new ArrayList<>(actions.size());
-    for (int i = 0; i < actions.size(); i++) {
-      effects.add(actions.get(i).effect(before, targets.get(i).valueIn(before)));
-    }
+    List<Effect> effects = effects(new Scope(before, deadline));
     Map<String, AttributeValue> item = attributes(before, tree, effects);
     if (effects.stream().anyMatch(Effect.Missing.class::isInstance)) {
       throw ServiceException.validation(
           "The provided expression refers to an attribute that does not exist in the item");
     }
-    return new UpdateResult(item, old == null ? Map.of() : touched.apply(old), touched.apply(item));
+    return new UpdateResult(
+        item,
+        old == null ? Map.of() : Projection.pick(old, tree, deadline),
+        Projection.pick(item, tree, deadline));
+  }
+
+  /**
+   * Evaluates the actions. No two targets overlap, so each new value is a separate part of the
+   * result. Stopping at the size limit keeps {@code SET a = l, b = l, ...} from multiplying an
+   * item.
+   */
+  private List<Effect> effects(Scope scope) {
+    List<Effect> effects = new ArrayList<>(actions.size());
+    long size = 0;
+    for (int i = 0; i < actions.size(); i++) {
+      Effect effect = actions.get(i).effect(scope, scope.valueAt(targets.get(i)));
+      size += effect instanceof Effect.Put put ? ItemSize.of(put.value()) : 0;
+      if (size > ItemSize.MAX_ITEM_SIZE) {
+        throw ServiceException.validation(TOO_LARGE);
+      }
+      effects.add(effect);
+    }
+    return effects;
   }
 
   private static Map<String, AttributeValue> attributes(

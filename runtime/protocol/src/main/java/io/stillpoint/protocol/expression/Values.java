@@ -2,16 +2,23 @@ package io.stillpoint.protocol.expression;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.ItemSize;
 import io.stillpoint.format.item.Strings;
-import java.util.Arrays;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Implements DynamoDB's comparison operators and functions (Developer Guide, "Comparison operator
  * and function reference"). Any value argument may be null, which stands for a missing attribute.
+ * Each takes about linear time in the size of its arguments, because {@link Scope} checks the
+ * deadline only between them.
  */
 public final class Values {
+  /** Up to this length, the JDK's quadratic search is the faster one. */
+  private static final int MAX_SHORT_SUBSTRING = 16;
+
   private Values() {}
 
   /** Evaluates {@code a = b}. A missing attribute is not equal to anything. */
@@ -58,13 +65,14 @@ public final class Values {
   /** Evaluates {@code contains(a, b)}: a substring, a byte subsequence, or a set or list member. */
   public static boolean contains(@Nullable AttributeValue a, @Nullable AttributeValue b) {
     if (a instanceof AttributeValue.L list) {
-      return b != null && list.values().contains(b);
+      return b != null && containsElement(list.values(), b);
     }
     if (a instanceof AttributeValue.S whole) {
-      return b instanceof AttributeValue.S part && whole.value().contains(part.value());
+      return b instanceof AttributeValue.S part && containsText(whole.value(), part.value());
     }
     if (a instanceof AttributeValue.B whole) {
-      return b instanceof AttributeValue.B part && containsBytes(whole.value(), part.value());
+      return b instanceof AttributeValue.B part
+          && containsText(asText(whole.value()), asText(part.value()));
     }
     if (a instanceof AttributeValue.SS set) {
       return b instanceof AttributeValue.S member && set.values().contains(member.value());
@@ -77,15 +85,41 @@ public final class Values {
         && set.values().contains(member.value());
   }
 
-  private static boolean containsBytes(Bytes whole, Bytes part) {
-    byte[] bytes = whole.array();
-    byte[] sought = part.array();
-    for (int offset = 0; offset + sought.length <= bytes.length; offset++) {
-      if (Arrays.equals(bytes, offset, offset + sought.length, sought, 0, sought.length)) {
-        return true;
-      }
+  /** Compares the sizes first, so that a tiny element never costs a pass over a large value. */
+  private static boolean containsElement(List<AttributeValue> list, AttributeValue sought) {
+    long size = ItemSize.of(sought);
+    return list.stream()
+        .anyMatch(element -> ItemSize.of(element) == size && sought.equals(element));
+  }
+
+  private static String asText(Bytes bytes) {
+    return new String(bytes.array(), StandardCharsets.ISO_8859_1);
+  }
+
+  /** Searches as Knuth, Morris and Pratt do. {@link String#contains} can take 10^10 steps. */
+  private static boolean containsText(String whole, String part) {
+    if (part.length() <= MAX_SHORT_SUBSTRING || part.length() > whole.length()) {
+      return whole.contains(part);
     }
-    return false;
+    // For each prefix of the part, the length of the longest shorter prefix with which it ends.
+    int[] borders = new int[part.length()];
+    for (int i = 1; i < part.length(); i++) {
+      borders[i] = extendMatch(part, borders, borders[i - 1], part.charAt(i));
+    }
+    int matched = 0;
+    for (int i = 0; i < whole.length() && matched < part.length(); i++) {
+      matched = extendMatch(part, borders, matched, whole.charAt(i));
+    }
+    return matched == part.length();
+  }
+
+  /** Returns how much of the part matches after one more character. */
+  private static int extendMatch(String part, int[] borders, int matched, char next) {
+    int length = matched;
+    while (length > 0 && part.charAt(length) != next) {
+      length = borders[length - 1];
+    }
+    return part.charAt(length) == next ? length + 1 : 0;
   }
 
   /**

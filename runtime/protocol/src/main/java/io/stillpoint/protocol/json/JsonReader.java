@@ -88,6 +88,12 @@ public final class JsonReader {
 
   private static final int MEMBER_BYTES = 110;
 
+  /** The approximate heap use of one term of an expression or statement, parsed and bound. */
+  private static final int TERM_BYTES = 320;
+
+  /** A longer statement is refused before it is parsed, and the limit for expressions is lower. */
+  private static final int MAX_STATEMENT_LENGTH = 8192;
+
   /**
    * Copies of a value's text on the heap: the parsed string, the canonical JSON and the stored
    * entry.
@@ -307,7 +313,7 @@ public final class JsonReader {
   private Json value(JsonToken token, int depth) throws IOException {
     charge(VALUE_BYTES);
     return switch (token) {
-      case VALUE_STRING -> new Json.Str(requireWellFormed(parser.getText()));
+      case VALUE_STRING -> string();
       case VALUE_NUMBER_INT -> new Json.Num(parser.getText(), true);
       case VALUE_NUMBER_FLOAT -> new Json.Num(parser.getText(), false);
       case VALUE_TRUE -> Json.Bool.TRUE;
@@ -317,6 +323,18 @@ public final class JsonReader {
       case START_ARRAY -> array(nextDepth(depth));
       default -> throw malformed();
     };
+  }
+
+  /** Charges an expression or statement for its syntax tree, whichever operation will parse it. */
+  private Json.Str string() throws IOException {
+    String text = requireWellFormed(parser.getText());
+    String member = parser.currentName();
+    if (member != null && (member.endsWith("Expression") || member.equals("Statement"))) {
+      for (int i = 0; i < Math.min(text.length(), MAX_STATEMENT_LENGTH); i++) {
+        charge(",.:[(<=>".indexOf(text.charAt(i)) < 0 ? 0 : TERM_BYTES);
+      }
+    }
+    return new Json.Str(text);
   }
 
   private static int nextDepth(int depth) {

@@ -10,7 +10,6 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * One unparsed PartiQL statement of a request, with its options.
@@ -24,21 +23,6 @@ public record StatementRequest(
       string("Statement", present(), minLength(1), maxLength(8192));
   static final Shape.Member PARAMETERS =
       member("Parameters", Shape.list(Shape.Attribute.VALUE), minLength(1));
-
-  /** The approximate heap use of one term of a parsed statement. */
-  private static final int BYTES_PER_TERM = 160;
-
-  /** Estimates the heap in bytes for parsing the list of statements in an unvalidated request. */
-  public static long estimateMemory(Json.Obj request, String member) {
-    return BYTES_PER_TERM
-        * new Input(request)
-            .structList(member).stream()
-                .map(each -> each.text("Statement"))
-                .filter(Objects::nonNull)
-                .flatMapToInt(String::chars)
-                .filter(c -> ",.:[(<=>".indexOf(c) >= 0)
-                .count();
-  }
 
   static StatementRequest from(Input input, boolean consistentRead) {
     if (!input.has("Statement")) {

@@ -1,11 +1,13 @@
 package io.stillpoint.protocol.partiql;
 
+import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.KeyConditions;
 import io.stillpoint.protocol.expression.RangeCondition;
 import io.stillpoint.protocol.expression.Syntax;
+import io.stillpoint.protocol.validation.KeyValidation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -79,11 +81,20 @@ public record QueryPlanner(WhereClause where, List<Statement.Order> orderBy) {
     }
     for (KeyAttribute attribute : where.key().attributes()) {
       for (RangeCondition range : where.conditionsOn(attribute, condition)) {
-        range.operands().forEach(value -> WhereClause.checkType(attribute, value));
+        range.operands().forEach(value -> checkOperand(attribute, value));
         slices.add(new KeySlice(Map.of(attribute, range)));
       }
     }
     return slices.isEmpty() ? Set.of(KeySlice.ALL) : checkCount(slices);
+  }
+
+  /**
+   * No key is longer than a partition key, and the planning reads each operand hundreds of times.
+   */
+  private void checkOperand(KeyAttribute attribute, AttributeValue value) {
+    if (!KeyValidation.fitsPartitionKey(WhereClause.checkType(attribute, value))) {
+      KeyValidation.checkLength(where.key().partition().contains(attribute), value);
+    }
   }
 
   private static Set<KeySlice> intersect(Set<KeySlice> left, Set<KeySlice> right) {

@@ -162,7 +162,8 @@ public final class KeyValidation {
     return length(value) <= MAX_HASH_KEY;
   }
 
-  private static void checkLength(boolean hash, AttributeValue value) {
+  /** Checks that a value is short enough for a partition key, or else for a sort key. */
+  public static void checkLength(boolean hash, AttributeValue value) {
     if (hash && !fitsPartitionKey(value)) {
       throw ServiceException.invalidParameter(
           "Size of hashkey has exceeded the maximum size limit of" + MAX_HASH_KEY + " bytes");

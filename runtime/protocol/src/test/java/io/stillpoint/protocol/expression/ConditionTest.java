@@ -1,5 +1,6 @@
 package io.stillpoint.protocol.expression;
 
+import static io.stillpoint.protocol.expression.Fixtures.LATER;
 import static io.stillpoint.protocol.expression.Fixtures.NULL;
 import static io.stillpoint.protocol.expression.Fixtures.assertRejected;
 import static io.stillpoint.protocol.expression.Fixtures.b;
@@ -209,7 +210,7 @@ class ConditionTest {
             .condition(
                 ExpressionKind.FILTER, Expression.of("#d = :v and x.#and[3] <> :v"), placeholders);
     placeholders.requireAllUsed();
-    assertTrue(condition.test(item("a.b", n(1))));
+    assertTrue(condition.test(item("a.b", n(1)), LATER));
     assertEquals(Set.of("a.b", "x"), condition.attributes().all());
     assertEquals(Set.of("x"), condition.attributes().nested());
     assertRejected(

@@ -1,5 +1,6 @@
 package io.stillpoint.protocol.expression;
 
+import static io.stillpoint.protocol.expression.Fixtures.LATER;
 import static io.stillpoint.protocol.expression.Fixtures.assertRejected;
 import static io.stillpoint.protocol.expression.Fixtures.item;
 import static io.stillpoint.protocol.expression.Fixtures.n;
@@ -26,9 +27,9 @@ class ExpressionCacheTest {
   void bindsCachedExpressionToDifferentPlaceholders() {
     Condition one = bind("#n = :v", placeholders(names("#n", "a"), item(":v", n(1))));
     Condition two = bind("#n = :v", placeholders(names("#n", "b"), item(":v", n(2))));
-    assertTrue(one.test(item("a", n(1), "b", n(3))));
-    assertFalse(two.test(item("a", n(1), "b", n(3))));
-    assertTrue(two.test(item("b", n(2))));
+    assertTrue(one.test(item("a", n(1), "b", n(3)), LATER));
+    assertFalse(two.test(item("a", n(1), "b", n(3)), LATER));
+    assertTrue(two.test(item("b", n(2)), LATER));
   }
 
   @Test
@@ -49,7 +50,7 @@ class ExpressionCacheTest {
   void boundsCacheSize() {
     for (int i = 0; i < 5_000; i++) {
       Condition condition = bind("a = b" + i, placeholders(Map.of(), item()));
-      assertTrue(condition.test(item("a", n(i), "b" + i, n(i))));
+      assertTrue(condition.test(item("a", n(i), "b" + i, n(i)), LATER));
       assertTrue(cache.size() <= 2_002, () -> "holds " + cache.size());
     }
     assertTrue(cache.size() >= 1_000, () -> "holds " + cache.size());

@@ -1,5 +1,6 @@
 package io.stillpoint.protocol.expression;
 
+import static io.stillpoint.protocol.expression.Fixtures.LATER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -102,7 +103,7 @@ class ExpressionPropertyTest {
   private Boolean test(Syntax condition, Map<String, AttributeValue> item) {
     try {
       Binding binding = new Binding(ExpressionKind.CONDITION, placeholders());
-      return new ConditionBinder(binding).condition(condition).test(item);
+      return new Condition(ExpressionKind.CONDITION, condition, binding).test(item, LATER);
     } catch (ServiceException e) {
       return null;
     }
@@ -117,14 +118,14 @@ class ExpressionPropertyTest {
       String text = printer.print(expressions.update());
       try {
         UpdateProgram program = new ExpressionCache().update(Expression.of(text), placeholders());
-        UpdateResult result = program.apply(Map.of(), old);
+        UpdateResult result = program.apply(Map.of(), old, LATER);
         applied++;
         assertEquals(old.get("untouched"), result.item().get("untouched"), context(text));
         assertTrue(
             program.touchedTopLevel().containsAll(result.updatedOld().keySet()), context(text));
         assertTrue(
             program.touchedTopLevel().containsAll(result.updatedNew().keySet()), context(text));
-        assertEquals(result, program.apply(Map.of(), old), context(text));
+        assertEquals(result, program.apply(Map.of(), old, LATER), context(text));
       } catch (ServiceException e) {
         assertTrue(e.type().status() == 400, context(text));
       }
@@ -138,10 +139,10 @@ class ExpressionPropertyTest {
       Map<String, AttributeValue> item = expressions.item();
       String text = printer.print(expressions.projection());
       Projection projection = new ExpressionCache().projection(Expression.of(text), placeholders());
-      Map<String, AttributeValue> projected = projection.apply(item);
+      Map<String, AttributeValue> projected = projection.apply(item, LATER);
       assertTrue(item.keySet().containsAll(projected.keySet()), context(text));
       if (!text.contains("[")) {
-        assertEquals(projected, projection.apply(projected), context(text + " of " + item));
+        assertEquals(projected, projection.apply(projected, LATER), context(text + " of " + item));
       }
     }
   }
@@ -186,12 +187,13 @@ class ExpressionPropertyTest {
     Map<String, AttributeValue> item = expressions.item();
     try {
       switch (kind) {
-        case UPDATE -> cache.update(Expression.of(text), placeholders()).apply(Map.of(), item);
+        case UPDATE ->
+            cache.update(Expression.of(text), placeholders()).apply(Map.of(), item, LATER);
         case SEARCH_CONDITION ->
-            cache.searchCondition(Expression.of(text), placeholders()).filter().test(item);
-        case PROJECTION -> cache.projection(Expression.of(text), placeholders()).apply(item);
+            cache.searchCondition(Expression.of(text), placeholders()).filter().test(item, LATER);
+        case PROJECTION -> cache.projection(Expression.of(text), placeholders()).apply(item, LATER);
         case KEY_CONDITION -> cache.keyCondition(Expression.of(text), placeholders()).conditions();
-        default -> cache.condition(kind, Expression.of(text), placeholders()).test(item);
+        default -> cache.condition(kind, Expression.of(text), placeholders()).test(item, LATER);
       }
     } catch (ServiceException e) {
       assertEquals(400, e.type().status(), context(text));

@@ -3,10 +3,12 @@ package io.stillpoint.protocol.expression;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.Numbers;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +19,8 @@ import org.junit.jupiter.api.function.Executable;
 
 /** Factories and assertions for expression tests. */
 final class Fixtures {
+  static final Deadline LATER = Deadline.after(Duration.ofDays(1));
+
   private Fixtures() {}
 
   static AttributeValue s(String value) {
@@ -95,7 +99,7 @@ final class Fixtures {
         new ExpressionCache()
             .condition(ExpressionKind.CONDITION, Expression.of(expression), placeholders);
     placeholders.requireAllUsed();
-    return condition.test(item);
+    return condition.test(item, LATER);
   }
 
   static UpdateProgram update(String expression, Object... values) {

@@ -1,5 +1,6 @@
 package io.stillpoint.protocol.expression;
 
+import static io.stillpoint.protocol.expression.Fixtures.LATER;
 import static io.stillpoint.protocol.expression.Fixtures.item;
 import static io.stillpoint.protocol.expression.Fixtures.list;
 import static io.stillpoint.protocol.expression.Fixtures.map;
@@ -52,7 +53,7 @@ class ProjectionTest {
   void selectsPaths(String expression, Map<String, AttributeValue> expected) {
     Projection projection =
         new ExpressionCache().projection(Expression.of(expression), placeholders(Map.of(), item()));
-    assertEquals(expected, projection.apply(ITEM));
+    assertEquals(expected, projection.apply(ITEM, LATER));
   }
 
   @Test
@@ -62,7 +63,7 @@ class ProjectionTest {
             .projection(
                 Expression.of("#n, a.#b"), placeholders(names("#n", "a.b", "#b", "c"), item()));
     Map<String, AttributeValue> item = item("a.b", s("hi"), "a", map("b", n(1), "c", n(2)));
-    assertEquals(item("a.b", s("hi"), "a", map("c", n(2))), projection.apply(item));
+    assertEquals(item("a.b", s("hi"), "a", map("c", n(2))), projection.apply(item, LATER));
     assertEquals(Set.of("a.b", "a"), projection.attributes().all());
     assertEquals(Set.of("a"), projection.attributes().nested());
   }

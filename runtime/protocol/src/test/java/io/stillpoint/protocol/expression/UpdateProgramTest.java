@@ -1,5 +1,6 @@
 package io.stillpoint.protocol.expression;
 
+import static io.stillpoint.protocol.expression.Fixtures.LATER;
 import static io.stillpoint.protocol.expression.Fixtures.assertRejected;
 import static io.stillpoint.protocol.expression.Fixtures.bs;
 import static io.stillpoint.protocol.expression.Fixtures.item;
@@ -40,7 +41,7 @@ class UpdateProgramTest {
 
   private static UpdateResult apply(
       Map<String, AttributeValue> old, String expression, Object... values) {
-    return update(expression, values).apply(KEY, old);
+    return update(expression, values).apply(KEY, old, LATER);
   }
 
   static Stream<Arguments> updates() {

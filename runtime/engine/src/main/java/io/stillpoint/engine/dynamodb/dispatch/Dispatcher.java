@@ -251,10 +251,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       Operation operation = operations.get(request.operation());
       Json.Obj body = JsonReader.parse(plainBody(), memory);
       json = body;
-      long extra = operation.extraMemory(body);
-      if (extra > 0) {
-        memory.grow(extra);
-      }
+
       return operation.parse(request.caller(), body);
     }
 

@@ -90,11 +90,11 @@ public final class FairPool implements AutoCloseable {
     return next;
   }
 
-  /** Returns the error for a request that its account's other requests keep from being parsed. */
+  /** Returns the error for a request that its account's other requests keep waiting. */
   static ServiceException backlogError() {
     return new ServiceException(
         ErrorType.SERVICE_UNAVAILABLE,
-        "Too many large or compressed requests are waiting to be parsed. The request was not"
+        "Too many large or compressed requests are waiting for a processor. The request was not"
             + " applied; send it again.");
   }
 

@@ -9,7 +9,6 @@ import io.stillpoint.engine.admin.AccessDecisions.Explanation;
 import io.stillpoint.engine.admin.AccessDecisions.Statement;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
-import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.authorization.Authorizer;
 import io.stillpoint.engine.dynamodb.authorization.Verdict;
 import io.stillpoint.engine.dynamodb.dispatch.OperationRegistry;
@@ -68,9 +67,7 @@ public final class RequestExplainer {
       Json.Obj body = JsonReader.parse(Bytes.utf8(json), memory);
       String name =
           operationName.map(RequestExplainer::named).orElseGet(() -> inferred(body)).apiName();
-      Operation operation = operations.get(name);
-      memory.grow(operation.extraMemory(body));
-      Call call = operation.parse(caller, body);
+      Call call = operations.get(name).parse(caller, body);
       Principal principal = requireNonNull(caller.principal());
       List<Check> checks =
           authorizer.explain(caller, call, deadline).stream()

@@ -38,7 +38,7 @@ public record SingleWriteOperations(DataPlane engine) {
     Precondition precondition = bindCondition(binder, options);
     if (program != null && program.assignedBytes() > ItemSize.MAX_ITEM_SIZE) {
       // Observed in DynamoDB: this check precedes the condition and ignores the stored item.
-      throw ServiceException.validation(UpdateAction.TOO_LARGE);
+      throw ServiceException.validation(UpdateProgram.TOO_LARGE);
     }
     UpdateAction action = new UpdateAction(request.key(), program, precondition);
     return new SingleWriteCall(engine, action, options);

@@ -16,7 +16,6 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.BatchExecuteStatement;
-import io.stillpoint.protocol.model.StatementRequest;
 import io.stillpoint.protocol.partiql.StatementCache;
 import io.stillpoint.protocol.validation.KeyValidation;
 import io.stillpoint.support.concurrent.Stages;
@@ -54,11 +53,6 @@ public record BatchExecuteStatementOperation(
           "Read and write requests together in the same batch is not supported.");
     }
     return call;
-  }
-
-  @Override
-  public long extraMemory(Json.Obj body) {
-    return StatementRequest.estimateMemory(body, "Statements");
   }
 
   /** Plans one table's statements in order, so that only the first has to look the table up. */

@@ -75,11 +75,6 @@ public record ExecuteTransactionOperation(
     return call;
   }
 
-  @Override
-  public long extraMemory(Json.Obj body) {
-    return StatementRequest.estimateMemory(body, "TransactStatements");
-  }
-
   /** Starts a transaction unless a statement is denied. The guard may still deny one later. */
   private static CompletionStage<Bytes> cancelIfDenied(
       List<CallPart> parts, Supplier<CompletionStage<Bytes>> transaction) {
@@ -129,7 +124,7 @@ public record ExecuteTransactionOperation(
     CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
     JsonWriter out = new JsonWriter().object().name("Responses").array();
     for (int i = 0; i < items.size(); i++) {
-      Bytes item = reads.get(i).result(items.get(i));
+      Bytes item = items.get(i).json();
       out.object();
       if (item != null) {
         out.name("Item").raw(item);

@@ -12,9 +12,6 @@ import io.stillpoint.engine.policy.RequestContext;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.protocol.expression.Condition;
-import io.stillpoint.protocol.expression.Projection;
-import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.partiql.BoundStatement;
 import io.stillpoint.protocol.partiql.Statement;
 import io.stillpoint.protocol.partiql.WhereClause;
@@ -22,14 +19,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A SELECT statement that names one item by its primary key.
- *
- * @param filter null if the WHERE clause has only the key
- * @param projection null for all attributes
- */
-record PointRead(KeyLookup lookup, @Nullable Condition filter, @Nullable Projection projection)
-    implements StatementPlan {
+/** A SELECT statement that names one item by its primary key. */
+record PointRead(KeyLookup lookup) implements StatementPlan {
   /** Plans a statement, or returns null if it is not such a read. */
   static @Nullable PointRead of(BoundStatement statement, TableDefinition table) {
     if (!(statement.syntax() instanceof Statement.Select select)
@@ -43,17 +34,20 @@ record PointRead(KeyLookup lookup, @Nullable Condition filter, @Nullable Project
       return null;
     }
     return new PointRead(
-        new KeyLookup(select.table(), List.of(key), null, statement.request().consistentRead()),
-        where.isKeyConditionOnly()
-            ? null
-            : statement.binder().condition(requireNonNull(where.root())),
-        statement.projection());
+        new KeyLookup(
+            select.table(),
+            List.of(key),
+            where.isKeyConditionOnly()
+                ? null
+                : statement.binder().condition(requireNonNull(where.root())),
+            statement.projection(),
+            statement.request().consistentRead()));
   }
 
   /** Plans a statement of a batch or transaction, whose WHERE clause may have only the key. */
   static PointRead require(BoundStatement statement, TableDefinition table, String operation) {
     PointRead read = of(statement, table);
-    if (read == null || read.filter() != null) {
+    if (read == null || read.lookup().filter() != null) {
       throw ServiceException.validation(
           "Select statements within "
               + operation
@@ -62,29 +56,16 @@ record PointRead(KeyLookup lookup, @Nullable Condition filter, @Nullable Project
     return read;
   }
 
-  /**
-   * Filters and projects the item that was read. Returns its JSON, or null if there is no result.
-   */
-  @Nullable Bytes result(ReadItem read) {
-    if (!read.exists()) {
-      return null;
-    }
-    StoredItem item = StoredItem.of(read.size(), read.requireJson());
-    return filter == null || filter.test(item.attributes())
-        ? ReadItem.of(item, projection).json()
-        : null;
-  }
-
-  /** Returns the result of a read outside a transaction, and adds its cost to a report. */
+  /** Returns the JSON, if any, of a read outside a transaction, and adds its cost to a report. */
   @Nullable Bytes result(ReadItem read, CapacityReport capacity) {
     capacity.addRead(lookup.table(), null, CapacityUnits.read(lookup.consistent()), read.size());
-    return result(read);
+    return read.json();
   }
 
   @Override
   public List<RequestContext> contexts(TableDefinition table) {
     return List.of(
         ItemContexts.leadingKeys(table, lookup.keys())
-            .or(ItemContexts.attributes(names -> names.add(lookup).add(filter).add(projection))));
+            .or(ItemContexts.attributes(names -> names.add(lookup))));
   }
 }

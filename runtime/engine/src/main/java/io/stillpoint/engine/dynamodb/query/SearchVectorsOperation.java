@@ -3,6 +3,8 @@ package io.stillpoint.engine.dynamodb.query;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.DataPlane;
@@ -20,7 +22,6 @@ import io.stillpoint.protocol.expression.Projection;
 import io.stillpoint.protocol.expression.SearchCondition;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonWriter;
-import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.model.ReturnConsumedCapacity;
 import io.stillpoint.protocol.model.SearchVectors;
 import java.math.BigDecimal;
@@ -60,25 +61,22 @@ public record SearchVectorsOperation(DataPlane engine) implements Operation {
                 .search(spec, context)
                 .thenApply(
                     result ->
-                        response(
-                            result,
-                            projection,
-                            request.returnConsumedCapacity(),
-                            context.memory())));
+                        response(result, projection, request.returnConsumedCapacity(), context)));
   }
 
   private static Bytes response(
       SearchResult result,
       @Nullable Projection projection,
       ReturnConsumedCapacity returnCapacity,
-      MemoryBudget.Reservation memory) {
+      CallContext context) {
     JsonWriter out = new JsonWriter().object().name("SearchResults").array();
     for (SearchResult.Match match : result.matches()) {
       out.object().name("Item");
       if (match.vector().isEmpty()) {
         out.raw(match.json());
       } else {
-        writeWithVector(out, match, result.vectorAttribute(), requireNonNull(projection));
+        writeWithVector(
+            out, match, result.vectorAttribute(), requireNonNull(projection), context.deadline());
       }
       out.name("Score").raw(Bytes.utf8(Double.toString(match.score()))).endObject();
       if (out.length() > MAX_RESPONSE_BYTES) {
@@ -87,7 +85,7 @@ public record SearchVectorsOperation(DataPlane engine) implements Operation {
                 + " fewer attributes with ProjectionExpression.");
       }
       // A vector is about five times as long in JSON.
-      memory.ensure(out.length());
+      context.memory().ensure(out.length());
     }
     out.endArray();
     if (returnCapacity != ReturnConsumedCapacity.NONE) {
@@ -100,10 +98,16 @@ public record SearchVectorsOperation(DataPlane engine) implements Operation {
 
   /** Writes an item and the selected elements of its vector, which always have a decimal point. */
   private static void writeWithVector(
-      JsonWriter out, SearchResult.Match match, String attribute, Projection projection) {
+      JsonWriter out,
+      SearchResult.Match match,
+      String attribute,
+      Projection projection,
+      Deadline deadline) {
     out.object();
     CanonicalJson.decodeItem(match.json()).forEach((name, value) -> out.name(name).value(value));
-    if (projection.apply(Map.of(attribute, VectorEntry.decode(match.vector()))).get(attribute)
+    if (projection
+            .apply(Map.of(attribute, VectorEntry.decode(match.vector())), deadline)
+            .get(attribute)
         instanceof AttributeValue.L list) {
       out.name(attribute).object().name("L").array();
       for (AttributeValue element : list.values()) {

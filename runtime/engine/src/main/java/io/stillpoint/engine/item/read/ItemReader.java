@@ -13,6 +13,7 @@ import io.stillpoint.engine.backend.FanOut;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.item.evaluation.Evaluator;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.ThrottledException;
 import io.stillpoint.protocol.error.TransactionCanceledException;
@@ -28,8 +29,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,12 +53,19 @@ public final class ItemReader {
   private static final int SMALL_ITEM_BYTES = 16 * 1024;
 
   private final TableAccess access;
+  private final Evaluator evaluator;
   private final ReadMeter meter;
   private final ReadOffloader offloader;
   private final KeyReadLimiter limiter;
   private final FanOut fanOut;
 
-  public ItemReader(TableAccess access, ReadMeter meter, KeyReadLimiter limiter, FanOut fanOut) {
+  public ItemReader(
+      TableAccess access,
+      Evaluator evaluator,
+      ReadMeter meter,
+      KeyReadLimiter limiter,
+      FanOut fanOut) {
+    this.evaluator = evaluator;
     this.fanOut = fanOut;
     this.meter = meter;
     this.limiter = limiter;
@@ -93,7 +101,28 @@ public final class ItemReader {
         };
     return access
         .withTable(lookup.table(), context, read)
-        .thenCompose(entries -> offloader.process(entries, () -> lookup.project(entries)));
+        .thenCompose(entries -> evaluate(entries, i -> lookup, context));
+  }
+
+  /** Filters and projects each entry as the lookup for its position says. */
+  private CompletionStage<List<ReadItem>> evaluate(
+      List<Entry> entries, IntFunction<KeyLookup> lookups, CallContext context) {
+    long weight = 0;
+    for (int i = 0; i < entries.size(); i++) {
+      weight = Math.max(weight, lookups.apply(i).weight());
+    }
+    return evaluator.run(
+        context.account(),
+        context.deadline(),
+        ReadOffloader.storedBytes(entries),
+        weight,
+        () -> {
+          List<ReadItem> items = new ArrayList<>(entries.size());
+          for (int i = 0; i < entries.size(); i++) {
+            items.add(lookups.apply(i).evaluate(entries.get(i), context.deadline()));
+          }
+          return items;
+        });
   }
 
   private static List<Entry> coveredPrefix(
@@ -271,7 +300,7 @@ public final class ItemReader {
               long storedBytes = requireWithinBudget(ReadOffloader.storedBytes(entries), memory);
               memory.cover(storedBytes);
               memory.resize(storedBytes);
-              return offloader.process(entries, () -> project(lookups, entries));
+              return evaluate(entries, lookups::get, context);
             });
   }
 
@@ -309,13 +338,6 @@ public final class ItemReader {
       throw TransactionCanceledException.of(
           lookups.size(), i -> isOnTable.test(lookups.get(i)) ? Reason.of(e) : Reason.NONE);
     }
-  }
-
-  private static List<ReadItem> project(List<KeyLookup> lookups, List<Entry> entries) {
-    return IntStream.range(0, entries.size())
-        .mapToObj(
-            i -> ReadItem.of(StoredItem.ofNullable(entries.get(i)), lookups.get(i).projection()))
-        .toList();
   }
 
   private static List<ReadKey> encode(List<KeyLookup> lookups, Map<String, TableHandle> tables) {

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.item.read;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
@@ -8,7 +9,9 @@ import io.stillpoint.engine.catalog.index.IndexKeys;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.expression.Condition;
 import io.stillpoint.protocol.expression.Projection;
+import io.stillpoint.protocol.expression.Weighted;
 import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.protocol.validation.KeyValidation;
@@ -20,14 +23,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * A read of items of one table by primary key.
  *
+ * @param filter the rest of a SELECT statement's WHERE clause; null to accept any item
  * @param projection null for all attributes
  * @param consistent whether the read is strongly consistent
  */
 public record KeyLookup(
     TableRef table,
     List<Map<String, AttributeValue>> keys,
+    @Nullable Condition filter,
     @Nullable Projection projection,
     boolean consistent) {
+  /** Creates a lookup without a filter. */
+  public KeyLookup(
+      TableRef table,
+      List<Map<String, AttributeValue>> keys,
+      @Nullable Projection projection,
+      boolean consistent) {
+    this(table, keys, null, projection, consistent);
+  }
+
   /** Validates the lookup against the table's schema and encodes its keys. */
   List<ReadKey> encode(TableHandle handle) {
     TableDefinition definition = handle.definition();
@@ -43,12 +57,18 @@ public record KeyLookup(
   }
 
   KeyLookup slice(int from, int count) {
-    return new KeyLookup(table, keys.subList(from, from + count), projection, consistent);
+    return new KeyLookup(table, keys.subList(from, from + count), filter, projection, consistent);
   }
 
-  List<ReadItem> project(List<Entry> entries) {
-    List<ReadItem> items = new ArrayList<>(entries.size());
-    entries.forEach(entry -> items.add(ReadItem.of(StoredItem.ofNullable(entry), projection)));
-    return items;
+  long weight() {
+    return Weighted.of(filter) + Weighted.of(projection);
+  }
+
+  /** Filters and projects the item of an entry, which is null if the item does not exist. */
+  ReadItem evaluate(@Nullable Entry entry, Deadline deadline) {
+    StoredItem item = StoredItem.ofNullable(entry);
+    return item == null || filter == null || filter.test(item.attributes(), deadline)
+        ? ReadItem.of(item, projection, deadline)
+        : new ReadItem(null, item.size());
   }
 }

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.item.read;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
@@ -25,6 +26,7 @@ final class NearestEntries {
 
   private final SearchSpec spec;
   private final VectorSchema schema;
+  private final Deadline deadline;
   private final VectorScorer scorer;
   private final Set<String> filterAttributes;
   private final PriorityQueue<Candidate> nearest = new PriorityQueue<>(NEAREST_FIRST.reversed());
@@ -32,7 +34,8 @@ final class NearestEntries {
   private long scanned;
   private long scannedBytes;
 
-  NearestEntries(SearchSpec spec, VectorSchema schema) {
+  NearestEntries(SearchSpec spec, VectorSchema schema, Deadline deadline) {
+    this.deadline = deadline;
     this.spec = spec;
     this.schema = schema;
     scorer = new VectorScorer(schema.distance(), spec.vector());
@@ -51,7 +54,9 @@ final class NearestEntries {
     }
     Bytes json = VectorEntry.json(value, schema);
     if (spec.condition() == null
-        || spec.condition().filter().test(CanonicalJson.attributes(json, filterAttributes))) {
+        || spec.condition()
+            .filter()
+            .test(CanonicalJson.attributes(json, filterAttributes), deadline)) {
       keep(new Candidate(rank, entry.key(), project(value, json, score)));
     }
   }
@@ -63,7 +68,7 @@ final class NearestEntries {
     }
     Set<String> names = projection.attributes().all();
     return new Match(
-        CanonicalJson.encode(projection.apply(CanonicalJson.attributes(json, names))),
+        CanonicalJson.encode(projection.apply(CanonicalJson.attributes(json, names), deadline)),
         names.contains(schema.attribute()) ? VectorEntry.vector(value, schema) : Bytes.EMPTY,
         score);
   }

@@ -26,6 +26,7 @@ final class PageBounds {
   private long size;
   private long storedSize;
   private long coveredBytes;
+  private boolean ended;
 
   /**
    * Creates the bounds of an empty page.
@@ -75,8 +76,13 @@ final class PageBounds {
     }
   }
 
+  /** Makes the page full with the entries that it has. */
+  void end() {
+    ended = true;
+  }
+
   boolean isFull() {
-    return scanned >= limit || size >= capacity();
+    return ended || scanned >= limit || size >= capacity();
   }
 
   /** Returns the entry limit for the next backend read: what the page should need, and a margin. */

@@ -11,6 +11,7 @@ import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.item.evaluation.Evaluator;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.support.concurrent.Stages;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,7 @@ final class PageReader {
   private final PageSpec spec;
   private final StorageEngine storage;
   private final ReadOffloader offloader;
+  private final Evaluator evaluator;
   private final KeyReadLimiter limiter;
   private final List<ReadItem> items = new ArrayList<>();
   private final List<Long> fetchedSizes = new ArrayList<>();
@@ -56,7 +59,9 @@ final class PageReader {
       PageSpec spec,
       StorageEngine storage,
       ReadOffloader offloader,
+      Evaluator evaluator,
       KeyReadLimiter limiter) {
+    this.evaluator = evaluator;
     this.source = source;
     this.selection = ResultSelection.of(source, spec.select(), spec.filter(), spec.projection());
     this.filterAttributes = spec.filter() == null ? Set.of() : spec.filter().attributes().all();
@@ -84,7 +89,8 @@ final class PageReader {
               if (!mayHaveEndedEarly()) {
                 return Stages.completed(toPage(range, segment));
               }
-              PageReader again = new PageReader(source, spec, storage, offloader, limiter);
+              PageReader again =
+                  new PageReader(source, spec, storage, offloader, evaluator, limiter);
               again.readsValues = true;
               return again.read(range, memory, deadline);
             });
@@ -118,7 +124,7 @@ final class PageReader {
 
   /** Adds the remaining entries until the page is full. */
   private CompletionStage<Void> fill(Deadline deadline) {
-    Deadline halfway = new Deadline(deadline.nanoTime() - deadline.remainingNanos() / 2);
+    Deadline halfway = halfway(deadline);
     return Stages.loop(
         () -> {
           // A short page lets the client progress through a range of mostly deleted entries.
@@ -182,10 +188,11 @@ final class PageReader {
               }
               return selection.fetchesItems() && !kept.isEmpty()
                   ? fetchAndAdvance(page, kept, deadline)
-                  : offloader.process(
+                  : evaluate(
                       kept,
+                      deadline,
                       () -> {
-                        addEntries(kept);
+                        addEntries(kept, deadline);
                         return advance(page);
                       });
             });
@@ -198,11 +205,23 @@ final class PageReader {
             fetched ->
                 fetched.isEmpty()
                     ? Stages.completed(false)
-                    : offloader.process(fetched, () -> addFetched(page, kept, fetched)));
+                    : evaluate(fetched, deadline, () -> addFetched(page, kept, fetched, deadline)));
+  }
+
+  private CompletionStage<Boolean> evaluate(
+      List<Entry> entries, Deadline deadline, Supplier<Boolean> step) {
+    String account = source.table().definition().account();
+    return evaluator.run(
+        account, deadline, ReadOffloader.storedBytes(entries), selection.weight(), step);
+  }
+
+  private static Deadline halfway(Deadline deadline) {
+    return new Deadline(deadline.nanoTime() - deadline.remainingNanos() / 2);
   }
 
   /** Adds the items of the first entries, and returns whether to read on after those. */
-  private boolean addFetched(Page page, List<Entry> kept, List<Entry> fetched) {
+  private boolean addFetched(Page page, List<Entry> kept, List<Entry> fetched, Deadline deadline) {
+    Deadline halfway = halfway(deadline);
     List<Entry> entries = kept.subList(0, fetched.size());
     Page covered = entries.size() == kept.size() ? page : new Page(entries, true);
     List<FetchedPage.Row> rows =
@@ -210,7 +229,8 @@ final class PageReader {
     for (int i = 0; i < rows.size() && !bounds.isFull(); i++) {
       FetchedPage.Row row = rows.get(i);
       fetchedSizes.add(row.item().size());
-      add(row.entry(), row.item(), EntryHeader.read(row.entry().value()).size());
+      add(row.entry(), row.item(), EntryHeader.read(row.entry().value()).size(), deadline);
+      endIfSlow(halfway);
     }
     return advance(covered);
   }
@@ -248,14 +268,23 @@ final class PageReader {
         last.key().next(), ((KeyRange.OfSpace) requireNonNull(range)).segment());
   }
 
-  private void addEntries(List<Entry> entries) {
+  private void addEntries(List<Entry> entries, Deadline deadline) {
+    Deadline halfway = halfway(deadline);
     for (int i = 0; i < entries.size() && !bounds.isFull(); i++) {
       StoredItem item = source.item(entries.get(i));
-      add(entries.get(i), item, item.size());
+      add(entries.get(i), item, item.size(), deadline);
+      endIfSlow(halfway);
     }
   }
 
-  private void add(Entry entry, StoredItem item, long entrySize) {
+  /** Ends the page while the next item still has as much time as the earlier ones have taken. */
+  private void endIfSlow(Deadline halfway) {
+    if (selection.weight() > 0 && halfway.hasPassed()) {
+      bounds.end();
+    }
+  }
+
+  private void add(Entry entry, StoredItem item, long entrySize, Deadline deadline) {
     last = entry;
     // Bound the page by item size: a page of tiny index entries could otherwise fetch gigabytes.
     boolean large = item.size() >= PageCharge.LARGE_ITEM_BYTES;
@@ -267,10 +296,11 @@ final class PageReader {
         PageCharge.of(item.size(), sortKeyBytes, large && readsValues ? item.json() : null),
         storedBytes);
     scannedBytes += entrySize;
-    if (selection.filter() == null || selection.filter().test(item.attributes(filterAttributes))) {
+    if (selection.filter() == null
+        || selection.filter().test(item.attributes(filterAttributes), deadline)) {
       count++;
       if (!selection.countOnly()) {
-        items.add(ReadItem.of(item, selection.projection()));
+        items.add(ReadItem.of(item, selection.projection(), deadline));
       }
     }
   }

@@ -12,6 +12,7 @@ import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.index.IndexKeys;
+import io.stillpoint.engine.item.evaluation.Evaluator;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.key.SortKeyLayout;
@@ -37,12 +38,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RangeReader {
   private final TableAccess access;
+  private final Evaluator evaluator;
   private final ReadMeter meter;
   private final ReadOffloader offloader;
   private final KeyReadLimiter limiter;
   private final SearchQueue searches = new SearchQueue();
 
-  public RangeReader(TableAccess access, ReadMeter meter, KeyReadLimiter limiter) {
+  public RangeReader(
+      TableAccess access, Evaluator evaluator, ReadMeter meter, KeyReadLimiter limiter) {
+    this.evaluator = evaluator;
     this.meter = meter;
     this.limiter = limiter;
     this.access = access;
@@ -65,7 +69,7 @@ public final class RangeReader {
             IndexKeys.requireScalarKeys(table.definition(), spec.projection().attributes());
           }
           requireNonKeyFilter(source, spec.filter());
-          PageReader reader = new PageReader(source, spec, storage, offloader, limiter);
+          PageReader reader = new PageReader(source, spec, storage, offloader, evaluator, limiter);
           requireProjectedFilter(source, spec.filter());
           meter.admitPage(table, source.index(), condition.partition());
           return reader
@@ -89,7 +93,7 @@ public final class RangeReader {
           ScanOrderMarker marker =
               new ScanOrderMarker(table.definition().lineage().scanOrderSince());
           KeyRange range = scanRange(source, marker.strip(spec.startKey()), segment);
-          PageReader reader = new PageReader(source, spec, storage, offloader, limiter);
+          PageReader reader = new PageReader(source, spec, storage, offloader, evaluator, limiter);
           meter.admitPage(table, source.index(), List.of());
           return reader
               .read(range, context.memory(), context.deadline())

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.item.read;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.protocol.expression.Projection;
 import io.stillpoint.protocol.model.StoredItem;
@@ -10,20 +11,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * An item returned by a read. Without a projection, its stored JSON is passed through unparsed.
  *
- * @param json the projected attributes as canonical JSON; null if the item does not exist
+ * @param json the projected attributes as canonical JSON; null if the item does not exist, or a
+ *     filter rejects it
  * @param size the DynamoDB size in bytes before projection, on which capacity is charged; 0 if the
  *     item does not exist
  */
 public record ReadItem(@Nullable Bytes json, long size) {
   /** Projects an item. A null item is absent, and a null projection selects all attributes. */
-  public static ReadItem of(@Nullable StoredItem item, @Nullable Projection projection) {
+  static ReadItem of(
+      @Nullable StoredItem item, @Nullable Projection projection, Deadline deadline) {
     if (item == null) {
       return new ReadItem(null, 0);
     }
     Bytes json =
         projection == null
             ? item.json()
-            : CanonicalJson.encode(projection.apply(item.attributes()));
+            : CanonicalJson.encode(projection.apply(item.attributes(), deadline));
     return new ReadItem(json, item.size());
   }
 

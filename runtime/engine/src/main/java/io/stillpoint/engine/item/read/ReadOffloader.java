@@ -8,14 +8,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 
 /**
- * Moves the slow steps of a read to a worker: waiting for memory, and processing many bytes.
- * Otherwise a read stays on network and backend threads, which other requests share. Thread-safe.
+ * Moves a read to a worker while it waits for memory. Otherwise a read stays on network and backend
+ * threads, which other requests share. Thread-safe.
  */
 public record ReadOffloader(Executor workers) {
-  private static final long MAX_INLINE_BYTES = 64 * 1024;
 
   /** Calls {@link MemoryBudget.Reservation#growForItems} without blocking. */
   CompletionStage<Integer> growForItems(
@@ -32,13 +30,6 @@ public record ReadOffloader(Executor workers) {
         ? CompletableFuture.completedFuture(null)
         : CompletableFuture.runAsync(
             () -> memory.reserveInitial(PageBounds.MAX_PAGE_BYTES, deadline), workers);
-  }
-
-  /** Runs a task that may parse the given entries, of which some may be null. */
-  <T> CompletionStage<T> process(List<Entry> entries, Supplier<T> task) {
-    return storedBytes(entries) <= MAX_INLINE_BYTES
-        ? Stages.supply(task)
-        : Stages.offload(workers, task);
   }
 
   static long storedBytes(List<Entry> entries) {

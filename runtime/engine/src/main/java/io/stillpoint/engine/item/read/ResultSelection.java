@@ -4,6 +4,7 @@ import io.stillpoint.engine.catalog.index.IndexKeys;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.Condition;
 import io.stillpoint.protocol.expression.Projection;
+import io.stillpoint.protocol.expression.Weighted;
 import io.stillpoint.protocol.model.Select;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,10 @@ record ResultSelection(
       fetches |= !missing.isEmpty();
     }
     return new ResultSelection(filter, projection, select == Select.COUNT, fetches);
+  }
+
+  long weight() {
+    return Weighted.of(filter) + Weighted.of(projection);
   }
 
   /** Returns whether entry values must be read. A plain count of a table needs only headers. */

@@ -94,7 +94,7 @@ final class VectorSearch {
     Source current = new Source(table.id(), table.instance(), index.space());
     if (!current.equals(source)) {
       remaining = spec.rangeIn(index);
-      nearest = new NearestEntries(spec, requireNonNull(index.vector()));
+      nearest = new NearestEntries(spec, requireNonNull(index.vector()), deadline);
       boolean startsOver = source != null;
       delayed |= startsOver;
       source = current;

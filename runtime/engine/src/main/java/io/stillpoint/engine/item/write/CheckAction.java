@@ -1,6 +1,7 @@
 package io.stillpoint.engine.item.write;
 
 import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.model.StoredItem;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record CheckAction(Map<String, AttributeValue> key, Precondition precondition)
     implements ItemAction {
   @Override
-  public Effect evaluate(TableDefinition table, @Nullable StoredItem current) {
+  public Effect evaluate(TableDefinition table, @Nullable StoredItem current, Deadline deadline) {
     return new Effect(Change.Kind.CHECK, current, null);
   }
 }

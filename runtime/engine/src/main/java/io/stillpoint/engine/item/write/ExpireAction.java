@@ -1,6 +1,7 @@
 package io.stillpoint.engine.item.write;
 
 import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.catalog.index.ExpiryIndex;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.TableDefinition;
@@ -23,7 +24,7 @@ public record ExpireAction(Map<String, AttributeValue> key, long now) implements
   }
 
   @Override
-  public Effect evaluate(TableDefinition table, @Nullable StoredItem current) {
+  public Effect evaluate(TableDefinition table, @Nullable StoredItem current, Deadline deadline) {
     boolean expired =
         table
             .setting(TimeToLive.SETTING)

@@ -1,8 +1,10 @@
 package io.stillpoint.engine.item.write;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.expression.Weighted;
 import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.validation.KeyValidation;
 import java.util.Map;
@@ -44,9 +46,15 @@ public sealed interface ItemAction
    * Computes the effect on an item that meets the precondition. Has no side effects.
    *
    * @param current the stored item; null if it does not exist or, for a blind write, was not read
-   * @throws ServiceException VALIDATION if the resulting item would be invalid
+   * @throws ServiceException VALIDATION if the resulting item would be invalid; SERVICE_UNAVAILABLE
+   *     if the deadline passes
    */
-  Effect evaluate(TableDefinition table, @Nullable StoredItem current);
+  Effect evaluate(TableDefinition table, @Nullable StoredItem current, Deadline deadline);
+
+  /** Returns the total {@linkplain Weighted#weight weight} of the action's expressions. */
+  default long weight() {
+    return Weighted.of(precondition().condition());
+  }
 
   /** Returns whether the action is blind: its effect does not depend on the stored item. */
   default boolean isBlind() {

@@ -11,13 +11,14 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.engine.item.evaluation.Evaluator;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.expression.Weighted;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
@@ -48,20 +49,10 @@ final class OptimisticCommit {
   /** The longest time for which backend locks may delay other writers. */
   private static final long MAX_LOCK_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /**
-   * Larger items are evaluated on a worker, so that they do not delay a network or backend thread.
-   */
-  private static final long MAX_INLINE_BYTES = 64 * 1024;
-
-  /** A stored item is on the heap as its entry, its JSON and its next version. */
-  private static final int COPIES = 3;
-
-  /** Heap per byte of JSON syntax, for an update that has to decode every value of a list. */
-  private static final int DECODED_BYTES_PER_SYNTAX_BYTE = 8;
-
   private final CombinedWrite combined;
   private final KeyQueues queues;
   private final Executor workers;
+  private final Evaluator evaluator;
   private final MemoryBudget.Reservation memory;
   private final StorageEngine storage;
 
@@ -81,9 +72,20 @@ final class OptimisticCommit {
 
   private int conflicts;
 
-  /** Creates a commit that charges the items it reads to a reservation, which the caller closes. */
+  /** What the stored items and the current plan need, in bytes. */
+  private long heapBytes;
+
+  /**
+   * Creates a commit that charges the items that it reads and writes to a reservation, which the
+   * caller closes.
+   */
   OptimisticCommit(
-      CombinedWrite combined, KeyQueues queues, Executor workers, MemoryBudget.Reservation memory) {
+      CombinedWrite combined,
+      KeyQueues queues,
+      Executor workers,
+      Evaluator evaluator,
+      MemoryBudget.Reservation memory) {
+    this.evaluator = evaluator;
     this.memory = memory;
     this.combined = combined;
     this.queues = queues;
@@ -148,20 +150,21 @@ final class OptimisticCommit {
    * @throws ServiceException SERVICE_UNAVAILABLE if other writes are using the memory
    */
   private void reserve(List<Entry> items) {
-    long bytes = 0;
+    heapBytes = 0;
     for (Entry item : items) {
-      if (item != null) {
-        long length = item.value().length();
-        long syntax = Math.max(0, length - EntryHeader.sizeIn(item.value()));
-        bytes += COPIES * length + DECODED_BYTES_PER_SYNTAX_BYTE * syntax;
-      }
+      heapBytes += item == null ? 0 : WritePlan.heapBytes(item.value());
     }
-    if (items.size() > 1 && memory.exceedsBudget(bytes)) {
+    if (items.size() > 1 && memory.exceedsBudget(heapBytes)) {
       throw new LimitExceededException(
           "The stored items need more than the memory available to writes. Write fewer items at"
               + " once, or give the server a larger heap.");
     }
-    memory.cover(bytes);
+    memory.cover(heapBytes);
+  }
+
+  private void charge(long bytes) {
+    heapBytes += bytes;
+    memory.cover(heapBytes);
   }
 
   /**
@@ -193,9 +196,17 @@ final class OptimisticCommit {
 
   private CompletionStage<WritePlan> attemptOnSuitableThread() {
     reserve(stored);
-    return needsLock() || bytesToEvaluate() > MAX_INLINE_BYTES
-        ? Stages.offload(workers, this::attempt).thenCompose(stage -> stage)
-        : attempt();
+    if (needsLock()) {
+      return Stages.offload(workers, () -> attempt(plan())).thenCompose(stage -> stage);
+    }
+    long weight = 0;
+    for (ItemWrite write : combined.writes()) {
+      weight = Math.max(weight, write.action().weight());
+    }
+    String account = firstWrites.get(0).table().definition().account();
+    return evaluator
+        .run(account, combined.deadline(), bytesToEvaluate(), weight, this::plan)
+        .thenCompose(this::attempt);
   }
 
   private boolean needsLock() {
@@ -208,7 +219,8 @@ final class OptimisticCommit {
       bytes += entry == null ? 0 : (long) entry.value().length() * combined.members().size();
     }
     for (ItemWrite write : combined.writes()) {
-      bytes += write.action() instanceof PutAction put ? put.item().size() : 0;
+      bytes +=
+          write.action() instanceof PutAction put ? put.item().size() : Weighted.BYTES_PER_UNIT;
     }
     return bytes;
   }
@@ -217,11 +229,17 @@ final class OptimisticCommit {
     List<ItemWrite> writes = combined.writes();
     // A single write cannot be split, so its size is left to the backend to check.
     long maxBytes = writes.size() == 1 ? Long.MAX_VALUE : storage.limits().maxBatchBytes();
-    return WritePlan.of(writes, stored, deletionNotes, combined.first().token, maxBytes);
+    return WritePlan.of(
+        writes,
+        stored,
+        deletionNotes,
+        combined.first().token,
+        maxBytes,
+        this::charge,
+        combined.deadline());
   }
 
-  private CompletionStage<WritePlan> attempt() {
-    WritePlan plan = plan();
+  private CompletionStage<WritePlan> attempt(WritePlan plan) {
     if (!plan.needsCommit()) {
       return storedIsUnverified ? run() : Stages.completed(plan);
     }
@@ -262,6 +280,7 @@ final class OptimisticCommit {
       for (int i = 0; i < firstWrites.size(); i++) {
         stored.set(i, firstWrites.get(i).isBlind() ? null : lock.entries().get(i));
       }
+      reserve(stored);
       plan = plan();
       if (!plan.needsCommit()) {
         return Stages.completed(plan);

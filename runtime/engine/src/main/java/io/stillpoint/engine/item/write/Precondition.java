@@ -1,5 +1,6 @@
 package io.stillpoint.engine.item.write;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.catalog.index.IndexKeys;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ConditionFailedException;
@@ -44,11 +45,12 @@ public record Precondition(
    *
    * @throws ConditionFailedException if the condition is false
    */
-  void require(@Nullable StoredItem current) {
+  void require(@Nullable StoredItem current, Deadline deadline) {
     if (requiresAbsent && current != null) {
       throw new ServiceException(ErrorType.DUPLICATE_ITEM, "Duplicate primary key exists in table");
     }
-    if (condition != null && !condition.test(current == null ? Map.of() : current.attributes())) {
+    if (condition != null
+        && !condition.test(current == null ? Map.of() : current.attributes(), deadline)) {
       throw new ConditionFailedException(returnsItem && current != null ? current.json() : null);
     }
   }

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.item.write;
 
 import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.catalog.index.IndexEntries;
 import io.stillpoint.engine.catalog.index.IndexKeys;
 import io.stillpoint.format.item.AttributeValue;
@@ -34,7 +35,7 @@ public record PutAction(StoredItem item, Precondition precondition) implements I
   }
 
   @Override
-  public Effect evaluate(TableDefinition table, @Nullable StoredItem current) {
+  public Effect evaluate(TableDefinition table, @Nullable StoredItem current, Deadline deadline) {
     return new Effect(Change.Kind.PUT, item, null);
   }
 

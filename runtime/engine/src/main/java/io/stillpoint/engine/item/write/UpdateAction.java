@@ -3,6 +3,7 @@ package io.stillpoint.engine.item.write;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.catalog.index.IndexEntries;
 import io.stillpoint.engine.catalog.index.IndexKeys;
 import io.stillpoint.format.item.AttributeValue;
@@ -11,6 +12,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.UpdateProgram;
 import io.stillpoint.protocol.expression.UpdateResult;
+import io.stillpoint.protocol.expression.Weighted;
 import io.stillpoint.protocol.json.JsonReader;
 import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.validation.KeyValidation;
@@ -26,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 public record UpdateAction(
     Map<String, AttributeValue> key, @Nullable UpdateProgram program, Precondition precondition)
     implements ItemAction {
-  /** DynamoDB's message for an update that makes an item too large. */
-  public static final String TOO_LARGE =
-      "Item size to update has exceeded the maximum allowed size";
 
   /** Maximum nesting depth, including the innermost scalar (Developer Guide, "Quotas"). */
   private static final int MAX_DEPTH = 32;
@@ -59,13 +58,19 @@ public record UpdateAction(
   }
 
   @Override
-  public Effect evaluate(TableDefinition table, @Nullable StoredItem current) {
+  public long weight() {
+    return ItemAction.super.weight() + Weighted.of(program);
+  }
+
+  @Override
+  public Effect evaluate(TableDefinition table, @Nullable StoredItem current, Deadline deadline) {
     if (program == null) {
       StoredItem item = current == null ? StoredItem.of(key) : current;
       return new Effect(
           Change.Kind.PUT, item, new UpdateResult(item.attributes(), Map.of(), Map.of()));
     }
-    UpdateResult result = program.apply(key, current == null ? null : current.attributes());
+    UpdateResult result =
+        program.apply(key, current == null ? null : current.attributes(), deadline);
     if (result.item() == null) {
       return new Effect(Change.Kind.CHECK, current, result);
     }
@@ -73,7 +78,7 @@ public record UpdateAction(
     checkDepth(result.item().values(), 1);
     StoredItem item = StoredItem.of(result.item());
     if (IndexEntries.exceedsItemSizeLimit(table, item)) {
-      throw ServiceException.validation(TOO_LARGE);
+      throw ServiceException.validation(UpdateProgram.TOO_LARGE);
     }
     item.requireStorable();
     return new Effect(Change.Kind.PUT, item, result);

@@ -5,6 +5,7 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.item.evaluation.Evaluator;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.support.concurrent.ExpiryTimer;
@@ -26,14 +27,16 @@ public final class WriteCommitter {
   private final ExpiryTimer expiry = new ExpiryTimer(this::failExpired);
   private final MemoryBudget budget = MemoryBudget.forWrites();
   private final Executor workers;
+  private final Evaluator evaluator;
 
   /**
    * Creates a committer.
    *
-   * @param workers runs work that blocks or is too long for a backend's thread. If it rejects a
+   * @param workers runs work that blocks, and starts the writes that have waited. If it rejects a
    *     task, its exception fails the writes, which were not applied
    */
-  public WriteCommitter(Executor workers) {
+  public WriteCommitter(Executor workers, Evaluator evaluator) {
+    this.evaluator = evaluator;
 
     this.workers = workers;
   }
@@ -110,7 +113,7 @@ public final class WriteCommitter {
    */
   private void commit(CombinedWrite combined, Runnable next) {
     MemoryBudget.Reservation memory = budget.newReservation();
-    Stages.call(() -> new OptimisticCommit(combined, queues, workers, memory).run())
+    Stages.call(() -> new OptimisticCommit(combined, queues, workers, evaluator, memory).run())
         .whenComplete(
             (plan, failure) -> {
               memory.close();

@@ -5,7 +5,9 @@ import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.ReadKey;
@@ -16,6 +18,7 @@ import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.expression.EvaluationTimeoutException;
 import io.stillpoint.protocol.model.StoredItem;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +44,15 @@ final class WritePlan {
    * the item.
    */
   private static final long MAX_COMBINED_BYTES = 1024 * 1024;
+
+  /** A stored item is on the heap as its entry, its JSON and its next version. */
+  private static final int ITEM_COPIES = 3;
+
+  /** Heap per byte of JSON syntax, for an update that has to decode every value of a list. */
+  private static final int DECODED_BYTES_PER_SYNTAX_BYTE = 8;
+
+  /** A change is on the heap in the batch, and in the form in which the backend sends it. */
+  private static final int CHANGE_COPIES = 2;
 
   /** A write that succeeds if the batch commits. */
   record Step(ItemAction action, WriteResult result) {}
@@ -61,6 +74,7 @@ final class WritePlan {
   private final SortedMap<Integer, ServiceException> errors = new TreeMap<>();
   private final @Nullable IdempotencyGuard token;
   private final long maxBytes;
+  private final LongConsumer heap;
   private long batchBytes;
   private long itemBytes;
 
@@ -69,7 +83,9 @@ final class WritePlan {
       List<Entry> stored,
       Map<ReadKey, Entry> deletionNotes,
       @Nullable IdempotencyGuard token,
-      long maxBytes) {
+      long maxBytes,
+      LongConsumer heap) {
+    this.heap = heap;
     this.deletionNotes = deletionNotes;
     this.combined = writes.size() > stored.size();
     this.recorded = anyRecording(writes);
@@ -117,6 +133,9 @@ final class WritePlan {
    *     blind
    * @param deletionNotes those that earlier attempts have found; any other is expected to be absent
    * @param token the transaction's idempotency token, or null
+   * @param heap is charged the bytes that the plan keeps beyond the stored items, as it produces
+   *     them. It throws to end the planning
+   * @throws EvaluationTimeoutException if the deadline passes
    * @throws LimitExceededException as soon as the batch is too large, before the rest is allocated
    */
   static WritePlan of(
@@ -124,10 +143,12 @@ final class WritePlan {
       List<Entry> stored,
       Map<ReadKey, Entry> deletionNotes,
       @Nullable IdempotencyGuard token,
-      long maxBytes) {
-    WritePlan plan = new WritePlan(writes, stored, deletionNotes, token, maxBytes);
+      long maxBytes,
+      LongConsumer heap,
+      Deadline deadline) {
+    WritePlan plan = new WritePlan(writes, stored, deletionNotes, token, maxBytes, heap);
     for (int i = 0; i < stored.size(); i++) {
-      plan.addItem(plan.combined ? writes : List.of(writes.get(i)), stored.get(i));
+      plan.addItem(plan.combined ? writes : List.of(writes.get(i)), stored.get(i), deadline);
     }
     plan.addDerivedChanges();
     return plan;
@@ -135,7 +156,8 @@ final class WritePlan {
 
   /** Plans changes that belong to no item, such as the removal of an expired token. */
   static WritePlan of(TableHandle table, List<Change> changes) {
-    WritePlan plan = new WritePlan(List.of(), List.of(), Map.of(), null, Long.MAX_VALUE);
+    WritePlan plan =
+        new WritePlan(List.of(), List.of(), Map.of(), null, Long.MAX_VALUE, bytes -> {});
     changes.forEach(change -> plan.add(change, table, change.owner()));
     plan.addDerivedChanges();
     return plan;
@@ -146,7 +168,7 @@ final class WritePlan {
   }
 
   /** Evaluates the writes to one item, and adds their net change unless all of them fail. */
-  private void addItem(List<ItemWrite> writes, Entry stored) {
+  private void addItem(List<ItemWrite> writes, Entry stored, Deadline deadline) {
     ItemWrite first = writes.get(0);
     TableHandle table = first.table();
     EntryKey key = first.key();
@@ -155,9 +177,11 @@ final class WritePlan {
     for (ItemWrite write : writes) {
       WriteResult result = null;
       try {
-        result = evaluate(write, net.newImage());
+        result = evaluate(write, net.newImage(), deadline);
         steps.add(new Step(write.action(), result));
         net = net.then(result.effect());
+      } catch (EvaluationTimeoutException e) {
+        throw e;
       } catch (ServiceException e) {
         errors.put(results.size(), e);
       }
@@ -168,6 +192,11 @@ final class WritePlan {
           net.kind() == Change.Kind.PUT
               ? Objects.requireNonNull(net.newImage()).entryValue(key)
               : null;
+      if (value != null && first.action() instanceof UpdateAction) {
+        // The result of an update stays decoded until the commit ends.
+        heap.accept(
+            Math.max(0, heapBytes(value) - (stored == null ? 0 : heapBytes(stored.value()))));
+      }
       Expectation expected = first.isBlind() ? Expectation.any() : Expectation.unchanged(stored);
       boolean wantOld = first.isBlind() && first.wantsOld();
       add(
@@ -178,9 +207,15 @@ final class WritePlan {
     }
   }
 
-  private WriteResult evaluate(ItemWrite write, @Nullable StoredItem old) {
-    write.action().precondition().require(old);
-    Effect effect = write.action().evaluate(write.table().definition(), old);
+  /** Estimates the heap for evaluating a write to the item in an entry's value. */
+  static long heapBytes(Bytes item) {
+    long syntax = Math.max(0, item.length() - EntryHeader.sizeIn(item));
+    return (long) ITEM_COPIES * item.length() + DECODED_BYTES_PER_SYNTAX_BYTE * syntax;
+  }
+
+  private WriteResult evaluate(ItemWrite write, @Nullable StoredItem old, Deadline deadline) {
+    write.action().precondition().require(old, deadline);
+    Effect effect = write.action().evaluate(write.table().definition(), old, deadline);
     if (effect.kind() == Change.Kind.PUT) {
       itemBytes += Objects.requireNonNull(effect.newImage()).size();
       if (combined && itemBytes > MAX_COMBINED_BYTES) {
@@ -203,6 +238,7 @@ final class WritePlan {
               + " bytes, the limit of the table's instance. Each index entry counts toward the"
               + " limit. Write fewer items at once.");
     }
+    heap.accept(CHANGE_COPIES * change.bytes());
     changes.add(new OwnedChange(change.ownedBy(owner), table, owner));
   }
 

@@ -22,6 +22,7 @@ import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.changelog.LogRecord;
 import io.stillpoint.engine.changelog.Sequencer;
+import io.stillpoint.engine.item.evaluation.Evaluator;
 import io.stillpoint.engine.item.write.Commits;
 import io.stillpoint.engine.item.write.ItemWriter;
 import io.stillpoint.engine.item.write.Precondition;
@@ -551,7 +552,8 @@ class WriteCombiningTest {
 
   private ItemWriter writer(Executor workers) {
     return new ItemWriter(
-        new TableAccess(server.backends, server.tables), new WriteCommitter(workers));
+        new TableAccess(server.backends, server.tables),
+        new WriteCommitter(workers, Evaluator.on(workers)));
   }
 
   private static CompletionStage<WriteResult> put(ItemWriter writer, int value, Deadline deadline) {

@@ -1,0 +1,2 @@
+/** Chooses the thread on which reads and writes decode items and evaluate expressions. */
+package io.stillpoint.engine.item.evaluation;
