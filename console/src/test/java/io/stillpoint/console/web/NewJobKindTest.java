@@ -32,6 +32,7 @@ import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.engine.job.JobSigning;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.sqlite.Settings;
@@ -87,6 +88,11 @@ class NewJobKindTest {
           "counting",
           MetadataCollection.Behavior.DERIVED,
           "It counts again.");
+    }
+
+    @Override
+    public JobSigning signing(Job job) {
+      return new JobSigning.Unsigned("It only counts.");
     }
 
     @Override

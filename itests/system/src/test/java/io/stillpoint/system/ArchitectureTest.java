@@ -135,6 +135,25 @@ class ArchitectureTest {
     assertEquals(List.of(gateway), callers);
   }
 
+  /** The other callers delete a probe, or an operator's choice below {@code deployments/}. */
+  @Test
+  @Tag("OPS-5")
+  void backupsAndArchivesAreDeletedOnlyThroughAValidatedFolder() {
+    String store = PROJECT + "backup.store.BackupStore";
+    List<String> callers =
+        main.stream()
+            .filter(type -> !type.isAssignableTo(store))
+            .flatMap(type -> type.getAccessesFromSelf().stream())
+            .filter(access -> access.getTargetOwner().isAssignableTo(store))
+            .filter(access -> access.getName().startsWith("delete"))
+            .map(access -> access.getOriginOwner().getSimpleName())
+            .distinct()
+            .sorted()
+            .toList();
+    assertEquals(
+        List.of("BackupStores", "DeletableFolder", "SavedState", "StoreFindings"), callers);
+  }
+
   @Test
   void everyEngineClassBelongsToALayer() {
     classes()

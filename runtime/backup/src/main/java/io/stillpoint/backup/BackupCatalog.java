@@ -13,11 +13,14 @@ import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.feature.FeatureHost;
+import io.stillpoint.server.audit.Actor;
+import io.stillpoint.server.audit.AuditEvent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,7 +48,12 @@ public final class BackupCatalog {
    */
   public record SyncResult(int added, int removed, List<String> problems) {}
 
-  private record Decoded(String key, long revision, BackupInfo info) {}
+  private record Decoded(String key, long revision, BackupInfo info) {
+    /** Returns false for a forged row, which describes another backup than its key names. */
+    boolean isInPlace(String location) {
+      return key.equals(BackupCatalog.key(location, info.folder()));
+    }
+  }
 
   /** By row key. Decoding dominates a listing, which metrics and the console repeat often. */
   private final Map<String, Decoded> decoded = new ConcurrentHashMap<>();
@@ -76,12 +84,36 @@ public final class BackupCatalog {
     metadata.delete(COLLECTION, key(location, folder));
   }
 
+  /**
+   * Compares an entry with its backup's manifest, because a writer of the database can change the
+   * name, schedule or age by which a backup is chosen for deletion.
+   *
+   * @return false if they differed; the entry is then corrected. True if there is no manifest
+   * @throws BackupException if the manifest cannot be read
+   */
+  boolean confirm(BackupInfo listed) {
+    String location = stores.settings().store().text();
+    BackupInfo stored =
+        Manifest.read(stores.store(location), listed.folder() + Manifest.FILE)
+            .map(Manifest::info)
+            .orElse(listed);
+    if (stored.equals(listed)) {
+      return true;
+    }
+    new AuditEvent(Actor.SERVER, "backup:delete", listed.folder(), AuditEvent.Result.DENIED)
+        .with("detail", "The catalog's entry differed from the backup's manifest.")
+        .record();
+    remove(location, listed.folder());
+    add(location, stored);
+    return false;
+  }
+
   private List<BackupInfo> rows(String location, String prefix) {
     List<Decoded> rows = metadata.list(COLLECTION, key(location, prefix), this::decode);
     if (prefix.equals(BackupInfo.ROOT)) {
       decoded.keySet().retainAll(rows.stream().map(Decoded::key).collect(Collectors.toSet()));
     }
-    return rows.stream().map(Decoded::info).toList();
+    return rows.stream().filter(row -> row.isInPlace(location)).map(Decoded::info).toList();
   }
 
   private Decoded decode(VersionedRow row) {
@@ -132,7 +164,7 @@ public final class BackupCatalog {
     return jobs.unfinished(
         job ->
             (job.kind() == BackupJob.Kind.BACKUP || job.kind() == BackupJob.Kind.DELETE)
-                && job.requireFolder().startsWith(prefix));
+                && Objects.requireNonNullElse(job.folder(), "").startsWith(prefix));
   }
 
   /** Describes the backup that a job is writing. */
@@ -148,6 +180,9 @@ public final class BackupCatalog {
   public SyncResult sync(boolean prune) {
     String location = stores.settings().store().text();
     BackupStore store = stores.store(location);
+    metadata.list(COLLECTION, key(location, ""), this::decode).stream()
+        .filter(row -> !row.isInPlace(location))
+        .forEach(row -> metadata.delete(COLLECTION, row.key()));
     Set<String> known =
         rows(location, BackupInfo.ROOT).stream()
             .map(BackupInfo::folder)

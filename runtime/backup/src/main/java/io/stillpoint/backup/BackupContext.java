@@ -6,6 +6,7 @@ import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.deployment.RecordSigner;
+import io.stillpoint.engine.deployment.signed.DeletionSigner;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.snapshot.SnapshotSource;
@@ -26,6 +27,7 @@ public record BackupContext(
     SnapshotSource snapshots,
     BackupStores stores,
     RecordSigner signer,
+    DeletionSigner deletions,
     Duration checkpointInterval,
     StepListener<BackupStep> onStep) {
   public static final Duration DEFAULT_CHECKPOINT_INTERVAL = Duration.ofSeconds(1);

@@ -8,6 +8,7 @@ import io.stillpoint.api.coordination.Publications.PublishResult;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.backup.files.AmazonManifests;
 import io.stillpoint.backup.files.BackupInfo;
+import io.stillpoint.backup.files.DeletableFolder;
 import io.stillpoint.backup.files.Digests;
 import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupException;
@@ -94,11 +95,12 @@ final class BackupFolder {
     if (!(metadata.call((store, deadline) -> store.publications().publish(publication, deadline))
         instanceof PublishResult.Created)) {
       BackupStore store = context.writableStore(job);
+      DeletableFolder own = job.deletableFolder();
       // The new owner may need the files that a checkpoint lists.
       if (manifest.info().requireOrigin().consistency() != BackupInfo.Consistency.CHANGE_LOG) {
-        manifest.files().forEach(file -> store.delete(folder + file.path()));
+        manifest.files().forEach(file -> own.deleteFile(store, folder + file.path()));
       }
-      store.delete(staged);
+      own.deleteFile(store, staged);
       throw new TransientException("The job was taken over.");
     }
     context.onStep().accept(BackupStep.PUBLISHED);
@@ -131,12 +133,7 @@ final class BackupFolder {
   }
 
   void deleteExcept(Predicate<String> keep) {
-    BackupStore store = context.writableStore(job);
-    store.list(folder).stream()
-        .map(BackupStore.StoredObject::key)
-        .filter(keep.negate())
-        .forEach(store::delete);
-    store.deletePartial(folder);
+    job.deletableFolder().deleteExcept(context.writableStore(job), keep);
   }
 
   void deletePublication() {

@@ -8,6 +8,8 @@ import static io.stillpoint.engine.codec.FieldType.mapOf;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.backup.files.BackupInfo;
+import io.stillpoint.backup.files.DeletableFolder;
+import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.deployment.SensitiveRecord;
@@ -194,6 +196,20 @@ public record BackupJob(
     return Objects.requireNonNull(folder(), "folder");
   }
 
+  /**
+   * Returns the folder in which a backup, export or deletion deletes files.
+   *
+   * @throws BackupException if the job names anything but one backup in the backup store, or one
+   *     export in a bucket
+   */
+  DeletableFolder deletableFolder() {
+    if ((kind == Kind.EXPORT) != (get(Parameter.BUCKET) != null)) {
+      throw new BackupException("An export needs a bucket, and a backup cannot be in one.");
+    }
+    String path = Objects.requireNonNullElse(folder(), "");
+    return kind == Kind.EXPORT ? DeletableFolder.ofExport(path) : DeletableFolder.ofBackup(path);
+  }
+
   /** Describes this job's backup or export. The origin is null until it is complete. */
   BackupInfo describe(
       TableDefinition definition, BackupInfo.@Nullable Origin origin, long items, long bytes) {
@@ -213,7 +229,16 @@ public record BackupJob(
         bytes);
   }
 
-  /** Returns what needs a signature. Stores and buckets do not: the configuration defines them. */
+  /** Returns what the signature of a deletion covers. */
+  SensitiveRecord deletionRecord() {
+    JsonWriter out = new JsonWriter().object().member("job", id);
+    out.member("store", get(Parameter.STORE)).member("folder", folder());
+    Bytes content = out.endObject().toBytes();
+    // A digest is a valid key whatever a forged job contains.
+    return new SensitiveRecord("deletion/" + content.sha256().hex(), content.utf8());
+  }
+
+  /** Returns what an import must have signed. The configuration defines stores and buckets. */
   Optional<SensitiveRecord> sensitivePart() {
     String path = get(Parameter.PATH);
     if (path == null) {

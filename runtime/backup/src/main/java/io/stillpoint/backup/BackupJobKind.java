@@ -13,18 +13,22 @@ import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.deployment.MetadataCollection;
+import io.stillpoint.engine.deployment.signed.DeletionSigner;
 import io.stillpoint.engine.dynamodb.FeatureErrors;
 import io.stillpoint.engine.job.JobDescription;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobReport;
+import io.stillpoint.engine.job.JobSigning;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
 
 /** The kind of the jobs whose payload is a {@link BackupJob}. Thread-safe. */
-record BackupJobKind(BiFunction<BackupJob, JobHandler.Attempt, JobHandler> handlers)
+record BackupJobKind(
+    DeletionSigner deletions, BiFunction<BackupJob, JobHandler.Attempt, JobHandler> handlers)
     implements JobKind {
   /** With the runner's backoff, a job can go without progress for about ten minutes. */
   private static final int MAX_ATTEMPTS = 60;
@@ -32,6 +36,35 @@ record BackupJobKind(BiFunction<BackupJob, JobHandler.Attempt, JobHandler> handl
   @Override
   public MetadataCollection queue() {
     return MetadataCollection.BACKUP_JOBS;
+  }
+
+  @Override
+  public JobSigning signing(Job queued) {
+    BackupJob job = BackupJob.of(queued);
+    try {
+      return switch (job.kind()) {
+        case DELETE -> checkDeletion(job);
+        case BACKUP, EXPORT ->
+            new JobSigning.Unsigned(
+                "It deletes only what no manifest lists, in " + job.deletableFolder().path());
+        case IMPORT -> new JobSigning.CheckedByHandler("The local path, if there is one.");
+        case RESTORE, VERIFY -> new JobSigning.Unsigned("It only reads the configured store.");
+      };
+    } catch (BackupException invalidFolder) {
+      return new JobSigning.Refused(
+          Throwables.message(invalidFolder) + " Find out who has written to the database.");
+    }
+  }
+
+  private JobSigning checkDeletion(BackupJob job) {
+    String folder = job.deletableFolder().path();
+    return deletions.accepts(job.deletionRecord())
+        ? new JobSigning.Accepted()
+        : new JobSigning.Refused(
+            "The deletion of "
+                + folder
+                + " is not signed with this server's master key. If you want it, delete the backup"
+                + " again. Otherwise find out who has written to the database.");
   }
 
   @Override
@@ -78,7 +111,8 @@ record BackupJobKind(BiFunction<BackupJob, JobHandler.Attempt, JobHandler> handl
     JobState state = stateOf(job.kind(), report);
     return new JobDescription(job.kind().label(), titleOf(job.kind()), state)
         .progress(progressOf(report, state), report.bytes())
-        .id(job.id())
+        // A row that was copied in the database has the ID of its original in the payload.
+        .id(report.job().id().replaceFirst("^" + queueId(""), ""))
         .table(job.table().account(), job.table().name())
         .startedAt(job.requested())
         .actions(job.kind() == BackupJob.Kind.DELETE ? List.of() : List.of(JobAction.CANCEL));

@@ -31,6 +31,7 @@ public final class BackupMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(BackupMaintenance.class);
   private static final Duration INITIAL_DELAY = Duration.ofSeconds(5);
   private static final Duration INTERVAL = Duration.ofSeconds(30);
+  private static final Duration PRUNE_INTERVAL = Duration.ofHours(1);
   private static final long SYNC_WAIT_SECONDS = 4;
 
   private final BackupContext context;
@@ -49,6 +50,7 @@ public final class BackupMaintenance {
     this.scheduler = scheduler;
     executor = new Scheduler(context.host().clock(), "backup-maintenance", 1);
     executor.repeat(this::run, INITIAL_DELAY, INTERVAL);
+    executor.repeat(this::prune, PRUNE_INTERVAL, PRUNE_INTERVAL);
   }
 
   /** Returns what went wrong in the latest pass. */
@@ -78,7 +80,7 @@ public final class BackupMaintenance {
       Instant now = context.now();
       report(scheduler.run(now));
       if (now.isAfter(nextPurge)) {
-        scheduler.expire(now);
+        scheduler.expire(now).forEach(problem -> LOG.warn("{}", problem));
         new Verifications(context.host()).purge();
         nextPurge = now.plus(Duration.ofHours(1));
       }
@@ -90,6 +92,20 @@ public final class BackupMaintenance {
 
       LOG.error("Backup maintenance failed", e);
       report(List.of(e.toString()));
+    }
+  }
+
+  /** Stops listing the backups that are gone. A store that is not mounted has no owner. */
+  private void prune() {
+    try {
+      if (context.owner().examine(context.stores().store()) instanceof StoreAccess.Owned) {
+        int removed = sync().removed();
+        if (removed > 0) {
+          LOG.warn("{} listed backups are gone from the store, and no longer listed", removed);
+        }
+      }
+    } catch (BackupException | StorageException | ServiceException e) {
+      LOG.debug("Cannot compare the catalog with the store: {}", e.getMessage());
     }
   }
 

@@ -67,26 +67,35 @@ record BackupScheduler(BackupContext context, BackupService service) {
         }
       }
     }
-    deleteUnlessKept(surplus);
+    problems.addAll(deleteUnlessKept(surplus));
     return problems;
   }
 
-  /** Deletes the system backups that have expired. */
-  void expire(Instant now) {
-    deleteUnlessKept(
+  /** Deletes the system backups that have expired, and returns a message for each failure. */
+  List<String> expire(Instant now) {
+    return deleteUnlessKept(
         context.catalog().list().stream()
             .map(Backup::info)
             .filter(backup -> backup.expiry() != null && now.isAfter(backup.expiry()))
             .toList());
   }
 
-  private void deleteUnlessKept(List<BackupInfo> backups) {
-    if (!backups.isEmpty()) {
-      Set<String> kept = Fork.keptFolders(context.stores().store());
-      backups.stream()
-          .filter(backup -> !kept.contains(backup.folder()) && !service.isInUse(backup))
-          .forEach(service::delete);
+  private List<String> deleteUnlessKept(List<BackupInfo> backups) {
+    List<String> problems = new ArrayList<>();
+    Set<String> kept = backups.isEmpty() ? Set.of() : Fork.keptFolders(context.stores().store());
+    for (BackupInfo backup : backups) {
+      try {
+        // Unlike a user, retention deletes no backup whose manifest it cannot read.
+        if (!kept.contains(backup.folder())
+            && !service.isInUse(backup)
+            && context.catalog().confirm(backup)) {
+          service.delete(backup);
+        }
+      } catch (ServiceException | BackupException e) {
+        problems.add("Cannot delete the expired backup " + backup.id() + ": " + e.getMessage());
+      }
     }
+    return problems;
   }
 
   /** Starts a backup if this period needs one, and returns the table's surplus, oldest first. */
@@ -105,7 +114,10 @@ record BackupScheduler(BackupContext context, BackupService service) {
     if (!beingCreated && !periodHasBackup) {
       start(schedule, table, now);
     }
-    return complete.subList(0, Math.max(0, complete.size() - schedule.keep()));
+    // A writer of the database can add newer backups, so their number alone must not decide.
+    return complete.subList(0, Math.max(0, complete.size() - schedule.keep())).stream()
+        .filter(backup -> !schedule.isRecent(backup.created(), now))
+        .toList();
   }
 
   /** Returns the tables whose verification is running, or has started in this period. */

@@ -9,6 +9,7 @@ import io.stillpoint.backup.BackupJob.Kind;
 import io.stillpoint.backup.BackupJob.Parameter;
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.config.StoreAccess;
+import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.continuous.ContinuousBackups;
 import io.stillpoint.backup.continuous.LogPins;
 import io.stillpoint.backup.files.BackupInfo;
@@ -22,6 +23,7 @@ import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.RecordSigner;
+import io.stillpoint.engine.deployment.signed.DeletionSigner;
 import io.stillpoint.engine.deployment.signed.OutsideEvidence;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobHandler;
@@ -103,6 +105,7 @@ public final class BackupService implements AutoCloseable {
       @Reference SnapshotSource snapshots,
       @Reference BackupStores stores,
       @Reference RecordSigner signer,
+      @Reference DeletionSigner deletions,
       @Reference JobMonitor monitor) {
     this(
         new BackupContext(
@@ -110,6 +113,7 @@ public final class BackupService implements AutoCloseable {
             snapshots,
             stores,
             signer,
+            deletions,
             BackupContext.DEFAULT_CHECKPOINT_INTERVAL,
             StepListener.none()),
         monitor,
@@ -130,7 +134,7 @@ public final class BackupService implements AutoCloseable {
     context.signer().register(BackupQueue.NAME, context.jobs()::sensitiveParts);
     runner =
         monitor.newRunner(
-            new BackupJobKind(this::resume),
+            new BackupJobKind(context.deletions(), this::resume),
             new Scheduler(context.host().clock(), "backup", THREADS),
             lease);
     listener = instance -> runner.wake();
@@ -367,7 +371,8 @@ public final class BackupService implements AutoCloseable {
    * Removes a backup from the listing, and deletes its files in the background.
    *
    * @throws ServiceException BACKUP_IN_USE if it is being created or restored; VALIDATION for a
-   *     system backup that has not expired
+   *     system backup that has not expired, if the catalog differs from the backup's manifest, or
+   *     if the master key is unusable
    */
   public void delete(BackupInfo backup) {
     Instant expiry = backup.expiry();
@@ -382,7 +387,31 @@ public final class BackupService implements AutoCloseable {
       throw new ServiceException(
           ErrorType.BACKUP_IN_USE, "Backup is being created or restored: " + backup.arn());
     }
-    start(newJob(Kind.DELETE, backup.table()).with(Parameter.FOLDER, backup.folder()));
+    BackupJob job =
+        prepare(newJob(Kind.DELETE, backup.table()).with(Parameter.FOLDER, backup.folder()));
+    if (!storeCalls
+        .call(Deadline.after(SOURCE_WAIT), () -> isListedAsStored(backup))
+        .orElseThrow(() -> new BackupException("The backup store is slow.", true, null))) {
+      throw ServiceException.validation(
+          "The catalog's entry of "
+              + backup.arn()
+              + " differed from the backup, and was corrected. List the backups again.");
+    }
+    context.deletions().sign(job.deletionRecord());
+    jobs().submit(job);
+    runner.wake();
+  }
+
+  private boolean isListedAsStored(BackupInfo backup) {
+    try {
+      return context.catalog().confirm(backup);
+    } catch (BackupException e) {
+      if (!StoredRecords.affectsOneFile(e)) {
+        throw e;
+      }
+      // A user must be able to delete a damaged backup.
+      return true;
+    }
   }
 
   boolean isInUse(BackupInfo backup) {

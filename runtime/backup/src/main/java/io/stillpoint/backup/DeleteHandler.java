@@ -1,12 +1,14 @@
 package io.stillpoint.backup;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.backup.files.DeletableFolder;
 import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.job.JobHandler.Step;
+import io.stillpoint.engine.job.JobReport.Outcome;
 import java.util.List;
 
 /** Deletes a backup. The manifest goes first, so that the remains never look complete. */
@@ -23,24 +25,30 @@ final class DeleteHandler extends BackupJobHandler {
   @Override
   Step advance() {
     BackupStore store = context.writableStore(job());
-    String folder = job().requireFolder();
-    store.delete(folder + Manifest.FILE);
+    DeletableFolder folder = job().deletableFolder();
+    folder.deleteFile(store, folder.path() + Manifest.FILE);
     context.onStep().accept(BackupStep.MANIFEST_DELETED);
-    context.catalog().remove(job().require(BackupJob.Parameter.STORE), folder);
-    List<BackupStore.StoredObject> objects = store.list(folder);
+    context.catalog().remove(job().require(BackupJob.Parameter.STORE), folder.path());
+    List<BackupStore.StoredObject> objects = store.list(folder.path());
     Deadline until = Deadline.after(STEP_DURATION.multipliedBy(10));
     for (BackupStore.StoredObject object : objects) {
-      store.delete(object.key());
+      folder.deleteFile(store, object.key());
       if (until.hasPassed()) {
         return new Step.More(CHECKPOINT.encode(object.key()));
       }
     }
-    store.deletePartial(folder);
+    folder.delete(store);
     return COMPLETED;
   }
 
   @Override
   public Step stop(Problem reason) {
     return Step.Ended.stopped(reason);
+  }
+
+  @Override
+  public void onEnded(Outcome outcome) {
+    context.deletions().discard(job().deletionRecord());
+    super.onEnded(outcome);
   }
 }

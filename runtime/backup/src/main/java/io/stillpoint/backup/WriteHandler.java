@@ -259,7 +259,7 @@ final class WriteHandler extends BackupJobHandler {
     List<BackupStore.StoredObject> abandoned = store.list(job().requireFolder());
     attempt.save(new Step.More(attempt.checkpoint()));
     if (logCheckpoint() == null) {
-      abandoned.forEach(object -> store.delete(object.key()));
+      abandoned.forEach(object -> job().deletableFolder().deleteFile(store, object.key()));
     }
     if (job().kind() == BackupJob.Kind.EXPORT) {
       store.put(job().requireFolder() + AmazonManifests.STARTED, Bytes.EMPTY);

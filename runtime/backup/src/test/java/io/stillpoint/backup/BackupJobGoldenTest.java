@@ -84,4 +84,15 @@ class BackupJobGoldenTest {
             "import/01767225600000-0000002a", Golden.read("signed-import.json").utf8()),
         IMPORT.sensitivePart().orElseThrow());
   }
+
+  @Test
+  void signedPartOfADeletion() {
+    Bytes content = Golden.read("signed-deletion.json");
+    assertEquals(
+        new SensitiveRecord("deletion/" + content.sha256().hex(), content.utf8()),
+        new BackupJob(IMPORT.id(), BackupJob.Kind.DELETE, TABLE, Map.of())
+            .with(BackupJob.Parameter.STORE, "/mnt/backups")
+            .with(BackupJob.Parameter.FOLDER, "backups/000000000000/Music/01767225500000-00000001/")
+            .deletionRecord());
+  }
 }

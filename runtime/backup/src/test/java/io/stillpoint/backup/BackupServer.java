@@ -29,6 +29,7 @@ import io.stillpoint.engine.deployment.RecordSigner;
 import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
+import io.stillpoint.engine.deployment.signed.DeletionSigner;
 import io.stillpoint.engine.deployment.signed.JobSigner;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
@@ -135,6 +136,7 @@ final class BackupServer implements AutoCloseable {
             source,
             stores,
             observedSigner(),
+            new DeletionSigner(signatures),
             // A checkpoint follows every batch.
             Duration.ZERO,
             StepListeners.of(

@@ -21,6 +21,7 @@ import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.engine.job.JobSigning;
 import io.stillpoint.engine.job.UnavailableInstances;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.TableDefinition;
@@ -150,6 +151,11 @@ final class MigrationJobs implements JobKind, AutoCloseable {
   @Override
   public MetadataCollection queue() {
     return MetadataCollection.MIGRATION_JOBS;
+  }
+
+  @Override
+  public JobSigning signing(Job job) {
+    return new JobSigning.CheckedByHandler("The source that the table's definition names.");
   }
 
   @Override

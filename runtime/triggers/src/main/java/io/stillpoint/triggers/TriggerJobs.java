@@ -8,6 +8,7 @@ import io.stillpoint.engine.job.JobDescription;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobReport;
+import io.stillpoint.engine.job.JobSigning;
 import io.stillpoint.triggers.admin.Triggers.State;
 import io.stillpoint.triggers.admin.Triggers.Summary;
 import java.time.Duration;
@@ -25,6 +26,11 @@ record TriggerJobs(TriggerContext context, Consumer<String> wakeUp) implements J
   @Override
   public MetadataCollection queue() {
     return MetadataCollection.TRIGGER_JOBS;
+  }
+
+  @Override
+  public JobSigning signing(Job job) {
+    return new JobSigning.CheckedByHandler("The deployment record, which defines the trigger.");
   }
 
   @Override

@@ -100,4 +100,10 @@ public record Schedule(
     return Instant.ofEpochSecond(
         seconds - Math.floorMod(seconds - at.toSecondOfDay(), every.toSeconds()));
   }
+
+  /** Returns whether a time is in one of the last {@link #keep} periods, the current included. */
+  public boolean isRecent(Instant time, Instant now) {
+    long age = Duration.between(periodStart(time), periodStart(now)).dividedBy(every);
+    return age >= 0 && age < keep;
+  }
 }

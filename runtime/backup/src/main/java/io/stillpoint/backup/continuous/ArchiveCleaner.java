@@ -1,6 +1,7 @@
 package io.stillpoint.backup.continuous;
 
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.files.DeletableFolder;
 import io.stillpoint.backup.files.Fork;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
@@ -97,7 +98,7 @@ final class ArchiveCleaner {
       if (folders.stream()
           .flatMap(folder -> Archive.load(store, folder).stream())
           .allMatch(unwanted)) {
-        folders.forEach(folder -> delete(store, folder));
+        folders.forEach(folder -> DeletableFolder.ofArchive(folder).delete(store));
       }
     }
   }
@@ -117,19 +118,14 @@ final class ArchiveCleaner {
             .min(String::compareTo);
     store.folders(data).stream()
         .filter(cycle -> oldestNeeded.isEmpty() || cycle.compareTo(oldestNeeded.get()) < 0)
-        .forEach(cycle -> delete(store, cycle));
+        .forEach(cycle -> DeletableFolder.ofArchive(cycle).delete(store));
     // The manifests go last, so that the next run finishes an interrupted deletion.
     for (Archive archive : sharing.stream().filter(expired).toList()) {
       if (oldestNeeded.isPresent() && archive.folder().equals(data)) {
-        store.delete(data + Archive.MANIFEST);
+        DeletableFolder.ofArchive(data).deleteFile(store, data + Archive.MANIFEST);
       } else {
-        delete(store, archive.folder());
+        DeletableFolder.ofArchive(archive.folder()).delete(store);
       }
     }
-  }
-
-  static void delete(BackupStore store, String folder) {
-    store.list(folder).forEach(object -> store.delete(object.key()));
-    store.deletePartial(folder);
   }
 }

@@ -3,6 +3,7 @@ package io.stillpoint.backup.continuous;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.backup.files.DeletableFolder;
 import io.stillpoint.backup.files.Position;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
@@ -277,6 +278,10 @@ final class Archiver implements TablePoller.Task {
       // The operator has configured another store, or the archive has expired.
       return Continuity.BROKEN;
     }
+    if (!stored.get().table().id().equals(table.id())) {
+      // A forged checkpoint must not replace the manifest of another table's archive.
+      return Continuity.BROKEN;
+    }
     published = stored.get();
     if (published.version() < archive.version()) {
       requireFiles(archive, store);
@@ -379,7 +384,7 @@ final class Archiver implements TablePoller.Task {
       LOG.info("Started the archive {} for point-in-time recovery", archive.folder());
     } else if (earlier.isEmpty()) {
       // After a retry, the earlier commit may be the one that won.
-      ArchiveCleaner.delete(store, archive.folder());
+      DeletableFolder.ofArchive(archive.folder()).delete(store);
     }
     return Duration.ZERO;
   }

@@ -23,6 +23,8 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.felix.hc.api.HealthCheck;
@@ -111,12 +113,31 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
 
     try {
       problems.addAll(failures(service, host, BackupJob.Kind.BACKUP));
+      failedDeletion().ifPresent(problems::add);
     } catch (StorageException | ServiceException | BackupException e) {
       problems.add(e.getMessage());
     }
     return problems.isEmpty()
         ? new Result(Result.Status.OK, "No failed backups")
         : new Result(Result.Status.WARN, String.join(" ", problems));
+  }
+
+  /** Describes the latest deletion that has failed, unless a later one has deleted its backup. */
+  private Optional<String> failedDeletion() {
+    List<BackupQueue.Entry> failed = new ArrayList<>();
+    for (BackupQueue.Entry entry : service.jobs().all()) {
+      if (entry.job().kind() != BackupJob.Kind.DELETE) {
+        continue;
+      }
+      if (entry.report().endedAs(Stage.FAILED)) {
+        failed.add(entry);
+      } else if (entry.report().endedAs(Stage.COMPLETED)) {
+        failed.removeIf(earlier -> Objects.equals(earlier.job().folder(), entry.job().folder()));
+      }
+    }
+    return failed.stream()
+        .reduce((earlier, later) -> later)
+        .map(last -> "A deletion of a backup failed: " + last.report().problem().operatorText());
   }
 
   /** Describes the tables whose last job of a kind has failed. */

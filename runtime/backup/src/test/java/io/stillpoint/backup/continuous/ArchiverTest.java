@@ -723,6 +723,35 @@ class ArchiverTest {
     }
   }
 
+  @Test
+  @Tag("OPS-5")
+  void leavesArchiveOfAnotherTableThatAForgedCheckpointNames() {
+    write(1, "a");
+    Archive own = archive().archive();
+    String document = TableDocument.encode(TABLE).utf8();
+    TableDefinition other =
+        TableDocument.decode(
+            Bytes.utf8(document.replace(TABLE.id().toString(), TableId.random().toString())));
+    Archive foreign = Archive.start(other, clock.instant(), own.position());
+    foreign.publish(stores.store());
+    Archive forged =
+        new Archive(
+            foreign.id(),
+            1,
+            TABLE,
+            own.latest(),
+            foreign.cycles(),
+            own.position(),
+            ClockFaults.NONE,
+            null);
+    Bytes state = new ArchiverState(forged, "store", "server", null).encode();
+    logs.withLog(TABLE, log -> ArchiveCheckpoint.read(log).replace(log, log.head().next(), state));
+
+    archiver.runPass();
+
+    assertEquals(foreign, Archive.load(stores.store(), foreign.folder()).orElseThrow());
+  }
+
   /** Runs passes until the current time is restorable. */
   private Point archive() {
     Instant now = clock.instant();

@@ -110,6 +110,24 @@ final class BackupMutants {
                 "BKP-12/kept")
             .edit("backup/BackupScheduler.java", "!kept.contains(backup.folder())", "true"),
         Mutant.ofEngine(
+                "runs a deletion that is not signed",
+                TESTS + "ForgedDeletionTest#refusesUnsignedDeletionUntilItIsRequestedAgain",
+                "OPS-5/kept")
+            .edit("backup/BackupJobKind.java", "deletions.accepts(job.deletionRecord())", "true"),
+        Mutant.ofEngine(
+                "deletes any folder that a job names",
+                TESTS + "ForgedDeletionTest#refusesFolderThatIsNotOneBackupEvenWithoutMasterKey",
+                "OPS-5/kept")
+            .edit(
+                "backup/files/DeletableFolder.java",
+                "!shape.matcher(BackupStore.requireInside(path)).matches()",
+                "false"),
+        Mutant.ofEngine(
+                "deletes a backup on the word of the catalog",
+                TESTS + "ForgedDeletionTest#expiresNoBackupThatOnlyTheCatalogCallsExpired",
+                "OPS-5/kept")
+            .edit("backup/BackupCatalog.java", "stored.equals(listed)", "true"),
+        Mutant.ofEngine(
                 "reads a plain file in an encrypted store",
                 TESTS + "config.EncryptedStoreTest#explainsWrongSettingsAndChangesKeys",
                 "BKP-9/rejected")

@@ -52,8 +52,8 @@ import org.osgi.service.component.annotations.Reference;
  *
  * <p>It is not a complete facade. Features see which instance has a table, and choose one for a new
  * table. They also use other services directly, such as {@code TableOperations}, {@code
- * SnapshotSource}, {@code JobMonitor} and {@code RecordSigner}. {@code ArchitectureTest} lists all
- * that they may use.
+ * SnapshotSource}, {@code JobMonitor} and the signers. {@code ArchitectureTest} lists all that they
+ * may use.
  *
  * <p>Methods about tables block until their deadline, or {@link TableData#defaultDeadline} if they
  * take none. They throw {@code ServiceException} or {@code StorageException}. Thread-safe.

@@ -19,6 +19,8 @@ import io.stillpoint.engine.request.FeatureException;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.server.audit.Actor;
+import io.stillpoint.server.audit.AuditEvent;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +66,9 @@ final class ClaimedJob implements Runnable {
    * The reason with which the last step was asked to stop the job, or null for an ordinary step.
    */
   private @Nullable Problem stopReason;
+
+  /** What the kind says about the job's signature; null until the first step. */
+  private @Nullable JobSigning signing;
 
   /** Whether the failure was a {@link JobDeclinedException}. */
   private boolean declined;
@@ -237,6 +242,12 @@ final class ClaimedJob implements Runnable {
   private Duration step() {
     long start = runner.clock().nanoTime();
     stopReason = progress.stopReason();
+    if (signing == null) {
+      signing = kind.signing(claim.job());
+    }
+    if (signing instanceof JobSigning.Refused refused) {
+      return refuse(refused.reason());
+    }
     Step step = stopReason == null ? handler.step() : handler.stop(stopReason);
     boolean wasBlocked = blocked;
     Problem earlierProblem = progress.problem();
@@ -266,6 +277,14 @@ final class ClaimedJob implements Runnable {
     // Save a changed problem at once, so that every server reports it.
     saved &= progress.problem().equals(earlierProblem);
     return delay;
+  }
+
+  private Duration refuse(String reason) {
+    new AuditEvent(Actor.SERVER, "job", id(), AuditEvent.Result.DENIED)
+        .with("detail", reason)
+        .record();
+    end(Stage.FAILED, Problem.forOperator(Problem.Code.FAILURE, "The job was refused. " + reason));
+    return Duration.ZERO;
   }
 
   /** Adds what a step has achieved to the progress. */

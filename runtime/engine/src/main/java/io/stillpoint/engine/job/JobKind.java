@@ -24,6 +24,12 @@ public interface JobKind {
   MetadataCollection queue();
 
   /**
+   * Declares whether a job is signed, and checks the signature if so. The runner calls it after
+   * each claim, before the handler's first step or stop. May block.
+   */
+  JobSigning signing(Job job);
+
+  /**
    * Creates a handler that continues from {@link Job#progress}. Must not block.
    *
    * @throws IllegalArgumentException if the payload cannot be decoded

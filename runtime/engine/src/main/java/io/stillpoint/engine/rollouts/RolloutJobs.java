@@ -17,6 +17,7 @@ import io.stillpoint.engine.job.JobDescription;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobReport;
+import io.stillpoint.engine.job.JobSigning;
 import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,6 +40,11 @@ record RolloutJobs(
   @Override
   public MetadataCollection queue() {
     return MetadataCollection.ROLLOUT_JOBS;
+  }
+
+  @Override
+  public JobSigning signing(Job job) {
+    return new JobSigning.CheckedByHandler("The deployment record, which has the rollout.");
   }
 
   /** Adds a rollout's job unless it exists. Blocks. */

@@ -56,6 +56,11 @@ class JobLifecycleTest {
     }
 
     @Override
+    public JobSigning signing(Job job) {
+      return new JobSigning.Unsigned("Only the test adds jobs.");
+    }
+
+    @Override
     public JobHandler resume(Job job, Attempt attempt) {
       return new JobHandler() {
         @Override

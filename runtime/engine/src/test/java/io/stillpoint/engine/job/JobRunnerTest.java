@@ -123,6 +123,11 @@ class JobRunnerTest {
           }
 
           @Override
+          public JobSigning signing(Job job) {
+            return new JobSigning.Unsigned("Only the test adds jobs.");
+          }
+
+          @Override
           public JobDescription describe(JobReport report) {
             return new JobDescription("count", "Counting", Stage.RUNNING);
           }

@@ -121,6 +121,13 @@ public final class KeyFolder {
     return settings.current().masterKey().isEmpty() && settings.current().newMasterKey().isEmpty();
   }
 
+  /**
+   * Returns whether a master key is configured or may be in this folder, even an unreadable one.
+   */
+  boolean hasMasterKey() {
+    return !isGenerated() || !Files.notExists(folder.resolve(MASTER_KEY));
+  }
+
   public void generateNewMasterKeyIfMissing() throws IOException {
     if (isGenerated() && newMasterKey().isEmpty()) {
       write(NEW_MASTER_KEY, List.of(MasterKey.generate()));

@@ -58,6 +58,14 @@ public final class RecordSignatures implements RecordSigner {
     confirm(records);
   }
 
+  /**
+   * Returns whether this server has a master key, or access keys show that it should have one. If
+   * it has one, nothing in a database can make the answer false.
+   */
+  public boolean isMasterKeyInUse() {
+    return folder.hasMasterKey() || secrets.first(Deadline.after(TIMEOUT)).isPresent();
+  }
+
   /** Keeps a server from introducing a second master key. A leftover signature does not count. */
   private void requireSharedKey() {
     List<StoredSignature> present = rows.list();

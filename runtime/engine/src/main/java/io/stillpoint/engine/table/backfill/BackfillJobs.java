@@ -16,6 +16,7 @@ import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.engine.job.JobSigning;
 import io.stillpoint.engine.table.backfill.BackfillJobHandler.Payload;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.IndexDefinition;
@@ -127,6 +128,11 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
   @Override
   public MetadataCollection queue() {
     return MetadataCollection.BACKFILL_JOBS;
+  }
+
+  @Override
+  public JobSigning signing(Job job) {
+    return new JobSigning.Unsigned("It only fills an index that its table declares.");
   }
 
   @Override

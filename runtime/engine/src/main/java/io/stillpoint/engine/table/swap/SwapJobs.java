@@ -14,6 +14,7 @@ import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.engine.job.JobSigning;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
@@ -79,6 +80,11 @@ public final class SwapJobs implements JobKind, AutoCloseable {
   @Override
   public MetadataCollection queue() {
     return MetadataCollection.SWAP_JOBS;
+  }
+
+  @Override
+  public JobSigning signing(Job job) {
+    return new JobSigning.Unsigned("It only moves a table between configured instances.");
   }
 
   @Override
