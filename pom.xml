@@ -109,15 +109,16 @@
     <event-ruler.version>2.1.0</event-ruler.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <preact.version>10.28.0</preact.version>
+    <!-- 10.26.5 to 10.28.1 have CVE-2026-22028. See docs/decisions/dependencies.md. -->
+    <preact.version>10.26.4</preact.version>
     <uplot.version>1.6.30</uplot.version>
     <selenium.version>4.53.0</selenium.version>
-    <caffeine.version>3.2.2</caffeine.version>
+    <caffeine.version>3.3.1</caffeine.version>
     <nimbus.version>10.10</nimbus.version>
     <sqlite.version>3.54.1.0</sqlite.version>
-    <pgjdbc.version>42.7.14</pgjdbc.version>
+    <pgjdbc.version>42.7.15</pgjdbc.version>
     <checker.qual.version>3.55.1</checker.qual.version>
-    <hikaricp.version>7.0.2</hikaricp.version>
+    <hikaricp.version>7.1.0</hikaricp.version>
     <embedded.postgres.version>2.2.2</embedded.postgres.version>
     <postgres.binaries.version>17.11.0</postgres.binaries.version>
     <!-- The profiles below choose other platforms. -->
@@ -125,26 +126,26 @@
     <!-- The tests that the postgres-16 and postgres-18 profiles run. -->
     <postgres.tests>io/stillpoint/postgres/**/*Test,io/stillpoint/tck/process/*Test,SchemaParityTest,PostgresSwapTest,TwoServersTest</postgres.tests>
     <postgres.its>Postgres*IT,OutageIT,KillPostgresIT,ServersIT</postgres.its>
-    <mongodb.driver.version>5.14.0</mongodb.driver.version>
+    <mongodb.driver.version>5.15.0</mongodb.driver.version>
     <embedded.mongo.version>4.21.0</embedded.mongo.version>
     <cassandra.driver.version>4.19.4</cassandra.driver.version>
     <cassandra.server.version>5.0.9</cassandra.server.version>
     <aircompressor.version>2.0.3</aircompressor.version>
     <bucket4j.version>8.21.0</bucket4j.version>
-    <fastcsv.version>4.1.0</fastcsv.version>
+    <fastcsv.version>4.4.0</fastcsv.version>
     <snakeyaml.version>2.7</snakeyaml.version>
-    <ion.version>1.11.11</ion.version>
+    <ion.version>1.12.1</ion.version>
     <tink.version>1.24.0</tink.version>
     <awssdk.version>2.59.7</awssdk.version>
     <awssdk.v1.version>1.12.797</awssdk.v1.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <pax.exam.version>4.14.0</pax.exam.version>
     <pax.url.version>3.0.2</pax.url.version>
-    <junit.version>5.13.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <rocksdb.version>9.8.4</rocksdb.version>
-    <archunit.version>1.4.1</archunit.version>
-    <asm.version>9.9</asm.version>
-    <jimfs.version>1.3.1</jimfs.version>
+    <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.11.1</asm.version>
+    <jimfs.version>1.3.2</jimfs.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
     <jacoco.version>0.8.16</jacoco.version>

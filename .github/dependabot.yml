@@ -15,6 +15,9 @@ updates:
     ignore:
       # Later versions do not run on JDK 17.
       - dependency-name: com.google.errorprone:error_prone_core
+      # CVE-2026-22028
+      - dependency-name: org.webjars.npm:preact
+        versions: ["[10.26.5,10.28.2)"]
   - package-ecosystem: npm
     directories: [/itests/scripts, /sdk/npm/test, /examples/lambda, /examples/tenants, /examples/vitest]
     schedule: {interval: monthly}

@@ -3,6 +3,7 @@ package io.stillpoint.backup.files;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import de.siegmar.fastcsv.reader.CsvRecordHandler;
+import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.TableDefinition;
@@ -64,8 +65,8 @@ final class CsvParser implements ItemParser {
         CsvReader.builder()
             .fieldSeparator(format.delimiter())
             .maxBufferSize(MAX_LINE_BYTES)
-            .allowExtraFields(true)
-            .allowMissingFields(true)
+            .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
+            .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
             .build(handler, reader)
             .iterator();
     header = format.header();
