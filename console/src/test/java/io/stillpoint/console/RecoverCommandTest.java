@@ -30,6 +30,9 @@ import org.junit.jupiter.api.Test;
 /** Tests what {@code recover} shows, and what it applies with which consent. */
 @Tag("OPS-21")
 class RecoverCommandTest {
+  private static final Set<Permission> EDITOR =
+      Set.of(Permission.ADMINISTER, Permission.READ_ITEMS, Permission.EDIT_ITEMS);
+
   private final Map<String, Section> sections = new TreeMap<>();
   private final List<String> applied = new ArrayList<>();
   private final List<BackendSummary> instances = new ArrayList<>();
@@ -200,12 +203,15 @@ class RecoverCommandTest {
 
   @Test
   @Tag("OPS-20")
-  void letsViewerSeePlanAndAdministratorApplyIt() {
+  void letsViewerSeePlanAndEditorApplyIt() {
     find(Area.TABLES, "table/Music", Remedy.Kind.ROUTINE);
     assertTrue(runRemotely(Set.of(Permission.VIEW)).contains("table/Music"));
     assertThrows(CommandException.class, () -> runRemotely(Set.of(Permission.VIEW), "--yes"));
+    assertThrows(
+        CommandException.class,
+        () -> runRemotely(Set.of(Permission.ADMINISTER, Permission.READ_ITEMS), "--yes"));
     assertEquals(List.of(), applied);
-    runRemotely(Set.of(Permission.ADMINISTER), "--yes");
+    runRemotely(EDITOR, "--yes");
     assertEquals(List.of("table/Music"), applied);
   }
 
@@ -214,8 +220,7 @@ class RecoverCommandTest {
   void signsNothingForRemoteOperator() {
     for (Area area : List.of(Area.DECLARATIONS, Area.KEYS)) {
       find(area, "record", Remedy.Kind.ROUTINE);
-      assertThrows(
-          CommandException.class, () -> runRemotely(Set.of(Permission.ADMINISTER), "--yes"));
+      assertThrows(CommandException.class, () -> runRemotely(EDITOR, "--yes"));
     }
     assertEquals(List.of(), applied);
   }
@@ -233,7 +238,7 @@ class RecoverCommandTest {
 
     assertThrows(
         CommandException.class,
-        () -> runRemotely(Set.of(Permission.ADMINISTER), "--yes", "--choose=deployment/clone=fix"));
+        () -> runRemotely(EDITOR, "--yes", "--choose=deployment/clone=fix"));
 
     assertEquals(List.of(), applied);
   }

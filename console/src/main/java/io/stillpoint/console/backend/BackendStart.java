@@ -5,6 +5,7 @@ import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Parameters;
 /** Starts a stopped backend bundle and reports which of its instances are serving. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("backend:start")
+@NeedsNoGrant
 @Command(
     header = "Starts a stopped backend bundle.",
     description = "Fails if the bundle's instances are not serving within 10 seconds.",

@@ -5,6 +5,7 @@ import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Parameters;
 /** Stops a backend bundle, requiring confirmation if that loses data or stops the home instance. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("backend:stop")
+@NeedsNoGrant
 @Command(
     header = "Stops a backend bundle and all its instances.",
     description = "Requests for their tables receive a retryable HTTP 503 until backend:start.",

@@ -4,6 +4,7 @@ import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Option;
 /** Lists contract violations and rejected deployments, or lifts an instance's quarantine. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("instance:quarantine")
+@NeedsNoGrant
 @Command(
     header = "Lists misbehaving instances and rejected files in deploy/.",
     description =

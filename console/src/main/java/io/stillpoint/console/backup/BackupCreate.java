@@ -5,6 +5,7 @@ import static io.stillpoint.console.command.Services.require;
 import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.JobSummary;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Parameters;
 /** Backs up a table. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("backup:create")
+@NeedsNoGrant
 @Command(
     header = "Backs up a table to the backup store.",
     footer = {"  backup:create Music", "  backup:create Music --name before-upgrade --rate 5000"})

@@ -4,6 +4,7 @@ import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Component;
@@ -16,6 +17,7 @@ import picocli.CommandLine.Parameters;
 /** Deletes a backup, or the saved state of a lost deployment. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("backup:delete")
+@NeedsNoGrant
 @Command(header = "Deletes a backup and its files.", footer = "  backup:delete before-upgrade")
 public final class BackupDelete extends ShellCommand {
   @Reference volatile Optional<Backups> backupService;

@@ -150,12 +150,15 @@ public final class BackupRestore extends JobCommand {
     }
   }
 
-  /** It can bring back access keys, roles, and declarations that name any secret of this server. */
+  /**
+   * With {@code --all} it can bring back access keys, roles, and declarations that name any secret
+   * of this server. Even without {@code --on}, the name of a new table can choose its instance.
+   */
   @Override
   protected Set<Permission> requiredGrants() {
     if (all.confirmed && !all.declare.isEmpty()) {
       return Set.of(Permission.SERVER_SHELL);
     }
-    return all.confirmed ? Permission.ITEM_ACCESS : Set.of();
+    return all.selected ? super.requiredGrants() : Set.of(Permission.MOVE_TABLES);
   }
 }

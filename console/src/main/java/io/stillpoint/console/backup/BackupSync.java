@@ -4,6 +4,7 @@ import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Mixin;
 /** Rebuilds the list of backups from the store. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("backup:sync")
+@NeedsNoGrant
 @Command(
     header = "Rebuilds the list of backups from the backup store.",
     description =

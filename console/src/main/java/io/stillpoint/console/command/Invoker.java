@@ -30,7 +30,8 @@ public record Invoker(
   }
 
   public boolean may(Permission permission) {
-    return permissions.contains(permission);
+    return permissions.contains(permission)
+        || (permission == Permission.MOVE_TABLES && permissions.contains(Permission.EDIT_ITEMS));
   }
 
   public boolean isRemote() {

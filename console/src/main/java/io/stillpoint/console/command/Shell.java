@@ -8,7 +8,6 @@ import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Lookups;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -171,12 +170,10 @@ public final class Shell {
 
   private static Set<Permission> neededGrants(
       ShellCommand command, CommandLine.ParseResult parsed) {
-    Set<Permission> needed = new HashSet<>(command.requiredGrants());
-    if (parsed.matchedArgs().stream()
-        .anyMatch(argument -> List.of(argument.auxiliaryTypes()).contains(Path.class))) {
-      needed.add(Permission.SERVER_SHELL);
-    }
-    return needed;
+    boolean namesFile =
+        parsed.matchedArgs().stream()
+            .anyMatch(argument -> List.of(argument.auxiliaryTypes()).contains(Path.class));
+    return namesFile ? Set.of(Permission.SERVER_SHELL) : command.requiredGrants();
   }
 
   /** Rejects a value on a flag. picocli would read {@code --dry-run=} as "not a dry run". */

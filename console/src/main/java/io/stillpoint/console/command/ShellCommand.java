@@ -68,11 +68,16 @@ public abstract class ShellCommand {
   }
 
   /**
-   * Returns what this invocation needs besides a role. A command that is given a {@link Path} runs
-   * only locally, without saying so here.
+   * Returns what this invocation needs besides a role. A change needs the grant {@code
+   * --edit-items} unless its command declares otherwise, here or with {@link NeedsNoGrant}. For
+   * example, whoever can move a table to a database of their own can edit its items there.
+   *
+   * <p>A command that is given a {@link Path} runs only locally, without saying so here.
    */
   protected Set<Permission> requiredGrants() {
-    return Set.of();
+    return isReadOnly() || getClass().isAnnotationPresent(NeedsNoGrant.class)
+        ? Set.of()
+        : Permission.ITEM_ACCESS;
   }
 
   /** Returns who runs the command. */

@@ -5,7 +5,6 @@ import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.Jobs;
-import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.plugins.Owner;
 import io.stillpoint.plugins.SettingDescription;
 import io.stillpoint.plugins.SharedConfiguration;
@@ -13,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Reference;
 
@@ -38,13 +36,6 @@ abstract class ConfigurationCommand extends ShellCommand {
       }
     }
     return new SharedConfiguration.Edit(values, unset, invoker().isRemote());
-  }
-
-  /** Returns what it takes to change settings. Those of backups decide where items go. */
-  static Set<Permission> grantsFor(List<String> settings) {
-    return settings.stream().anyMatch(each -> each.startsWith("backup."))
-        ? Set.of(Permission.READ_ITEMS)
-        : Set.of();
   }
 
   static String format(List<SettingDescription> settings) {

@@ -5,10 +5,8 @@ import static io.stillpoint.console.command.Services.require;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.job.RolloutOption;
-import io.stillpoint.engine.admin.Permission;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
@@ -49,10 +47,5 @@ public final class InstanceAdd extends ConfigurationCommand {
   protected String execute() {
     String job = configuration().addInstance(name, backend, edit(settings, List.of()));
     return "Added the instance '" + name + "'. " + rollout.follow(require(jobService), job);
-  }
-
-  @Override
-  protected Set<Permission> requiredGrants() {
-    return Set.of(Permission.READ_ITEMS);
   }
 }

@@ -5,13 +5,11 @@ import static io.stillpoint.console.command.Services.require;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.job.RolloutOption;
-import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.engine.admin.Snapshots;
 import io.stillpoint.plugins.SharedConfiguration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -68,10 +66,5 @@ public final class InstanceChange extends ConfigurationCommand {
     }
     String job = ((SharedConfiguration.Change.RolledOut) change).job();
     return "Changed the instance '" + name + "'. " + rollout.follow(require(jobService), job);
-  }
-
-  @Override
-  protected Set<Permission> requiredGrants() {
-    return Set.of(Permission.READ_ITEMS);
   }
 }

@@ -3,6 +3,7 @@ package io.stillpoint.console.deployment;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.job.RolloutOption;
 import org.osgi.service.component.annotations.Component;
@@ -14,6 +15,7 @@ import picocli.CommandLine.Parameters;
 /** Removes a shared instance. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("instance:remove")
+@NeedsNoGrant
 @Command(
     header = "Removes an instance without tables from all servers.",
     description = "Its database is not deleted.",

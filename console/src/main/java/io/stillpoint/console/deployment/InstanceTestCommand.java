@@ -54,6 +54,6 @@ public final class InstanceTestCommand extends ConfigurationCommand {
   protected Set<Permission> requiredGrants() {
     return backend == null && settings.isEmpty() && unset.isEmpty()
         ? Set.of()
-        : Set.of(Permission.READ_ITEMS);
+        : super.requiredGrants();
   }
 }

@@ -46,13 +46,13 @@ public final class OperatorCreate extends ShellCommand {
   @Option(
       names = "--read-items",
       description =
-          "May read items. An administrator may then also create read-only keys, and choose where data goes.")
+          "May read items. An administrator may then also create read-only keys and triggers.")
   boolean readItems;
 
   @Option(
       names = "--edit-items",
       description =
-          "May also edit items and delete tables in the web console, and create any key, role or issuer.")
+          "May also edit items and delete tables in the web console, create any key, role or issuer, change settings, and choose where data is stored.")
   boolean editItems;
 
   @Option(

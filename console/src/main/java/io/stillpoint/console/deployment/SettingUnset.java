@@ -5,9 +5,7 @@ import static io.stillpoint.console.command.Services.require;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.job.RolloutOption;
-import io.stillpoint.engine.admin.Permission;
 import java.util.List;
-import java.util.Set;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
@@ -30,10 +28,5 @@ public final class SettingUnset extends ConfigurationCommand {
   protected String execute() {
     String job = configuration().changeSettings(edit(List.of(), keys));
     return "Changed the settings. " + rollout.follow(require(jobService), job);
-  }
-
-  @Override
-  protected Set<Permission> requiredGrants() {
-    return grantsFor(keys);
   }
 }

@@ -3,6 +3,7 @@ package io.stillpoint.console.job;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.Jobs;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import picocli.CommandLine.Parameters;
 /** Cancels a job. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("job:cancel")
+@NeedsNoGrant
 @Command(
     header = "Cancels a job and removes its partial files or table.",
     description = "A rollout is reverted, or halted if it cannot be.",

@@ -3,6 +3,7 @@ package io.stillpoint.console.key;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.AccessKeys;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Parameters;
 /** Revokes an access key. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("key:revoke")
+@NeedsNoGrant
 @Command(
     header = "Revokes an access key permanently.",
     description = "Requests must still be signed after the last key is revoked.",

@@ -3,6 +3,7 @@ package io.stillpoint.console.key;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.AccessKeys;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import picocli.CommandLine.Command;
 /** Rotates the master key. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("masterkey:rotate")
+@NeedsNoGrant
 @Command(
     header = "Encrypts the access keys under a new master key.",
     description =

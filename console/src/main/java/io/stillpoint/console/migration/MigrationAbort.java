@@ -3,6 +3,7 @@ package io.stillpoint.console.migration;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.migration.admin.Migrations;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Parameters;
 /** Deletes the copies of unfinished migrations. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("migration:abort")
+@NeedsNoGrant
 @Command(
     header = "Ends a migration and deletes its copy.",
     description = "The source is not changed.",

@@ -1,6 +1,7 @@
 package io.stillpoint.console.migration;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.migration.admin.Migrations;
 import org.osgi.service.component.annotations.Component;
@@ -10,6 +11,7 @@ import picocli.CommandLine.Command;
 /** Compares copies with their sources. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("migration:compare")
+@NeedsNoGrant
 @Command(
     header = "Compares a copy with its source, and repairs what differs.",
     description =

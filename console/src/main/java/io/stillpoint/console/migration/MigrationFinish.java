@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ProgressReporter;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Parameters;
 /** Makes copies writable. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("migration:finish")
+@NeedsNoGrant
 @Command(
     header = "Compares a copy a last time, and makes it writable.",
     description =

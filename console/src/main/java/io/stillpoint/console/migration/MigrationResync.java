@@ -1,6 +1,7 @@
 package io.stillpoint.console.migration;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.migration.admin.Migrations;
 import org.osgi.service.component.annotations.Component;
@@ -10,6 +11,7 @@ import picocli.CommandLine.Command;
 /** Resumes migrations that have stopped at a gap. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("migration:resync")
+@NeedsNoGrant
 @Command(
     header = "Resumes a stopped migration by comparing it with its source.",
     description =

@@ -166,6 +166,6 @@ public final class MigrationStart extends ShellCommand {
 
   @Override
   protected Set<Permission> requiredGrants() {
-    return export.isEmpty() ? Set.of(Permission.READ_ITEMS) : Set.of(Permission.SERVER_SHELL);
+    return export.isEmpty() ? super.requiredGrants() : Set.of(Permission.SERVER_SHELL);
   }
 }

@@ -189,7 +189,7 @@ public final class Recover extends ShellCommand {
         !isReadOnly()
             && invoker().isRemote()
             && plan().steps(choices).stream().anyMatch(Recover::needsShell);
-    return needsShell ? Set.of(Permission.SERVER_SHELL) : Set.of();
+    return needsShell ? Set.of(Permission.SERVER_SHELL) : super.requiredGrants();
   }
 
   /** A choice can also take over the databases, functions or backup store of a clone's original. */

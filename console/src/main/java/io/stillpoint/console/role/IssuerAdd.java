@@ -3,10 +3,8 @@ package io.stillpoint.console.role;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.IssuerDefinition;
-import io.stillpoint.engine.admin.Permission;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
@@ -32,10 +30,5 @@ public final class IssuerAdd extends IssuerCommand {
     requireAllowedAddress(issuer);
     roles().create(issuer);
     return "Added the issuer " + url + " to account " + account + ".";
-  }
-
-  @Override
-  protected Set<Permission> requiredGrants() {
-    return Permission.ITEM_ACCESS;
   }
 }

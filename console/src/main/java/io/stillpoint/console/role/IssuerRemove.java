@@ -1,6 +1,7 @@
 package io.stillpoint.console.role;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -9,6 +10,7 @@ import picocli.CommandLine.Command;
 /** Removes an issuer. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("issuer:remove")
+@NeedsNoGrant
 @Command(
     header = "Removes an issuer, and ends its sessions.",
     footer = "  issuer:remove https://kubernetes.default.svc")

@@ -3,8 +3,6 @@ package io.stillpoint.console.role;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.IssuerDefinition;
-import io.stillpoint.engine.admin.Permission;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -37,10 +35,5 @@ public final class IssuerUpdate extends IssuerCommand {
             });
     return "Updated the issuer %s. Servers that reach the metadata store follow within 10 s."
         .formatted(url);
-  }
-
-  @Override
-  protected Set<Permission> requiredGrants() {
-    return Permission.ITEM_ACCESS;
   }
 }

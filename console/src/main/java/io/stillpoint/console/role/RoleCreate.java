@@ -5,13 +5,11 @@ import static io.stillpoint.console.command.Services.require;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.AccessKeys;
-import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.engine.admin.RoleDefinition;
 import io.stillpoint.engine.request.Caller;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.StringJoiner;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -51,10 +49,5 @@ public final class RoleCreate extends RoleCommand {
                   + ".");
     }
     return lines.toString();
-  }
-
-  @Override
-  protected Set<Permission> requiredGrants() {
-    return Permission.ITEM_ACCESS;
   }
 }

@@ -1,6 +1,7 @@
 package io.stillpoint.console.role;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -9,6 +10,7 @@ import picocli.CommandLine.Command;
 /** Revokes a role's temporary credentials. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("role:revoke-sessions")
+@NeedsNoGrant
 @Command(
     header = "Ends all current sessions of a role.",
     description = "Its keys keep working, and whoever it trusts can assume it again.",

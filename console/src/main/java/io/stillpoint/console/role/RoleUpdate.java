@@ -2,11 +2,9 @@ package io.stillpoint.console.role;
 
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
-import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.engine.admin.RoleDefinition;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.UnaryOperator;
 import org.osgi.service.component.annotations.Component;
@@ -54,10 +52,5 @@ public final class RoleUpdate extends RoleCommand {
         noTrust ? Optional.empty() : role.trust(),
         noTags ? Map.of() : role.tags(),
         role.maxSession());
-  }
-
-  @Override
-  protected Set<Permission> requiredGrants() {
-    return Permission.ITEM_ACCESS;
   }
 }

@@ -3,6 +3,7 @@ package io.stillpoint.console.server;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.Servers;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Parameters;
 /** Removes a server that has stopped without shutting down. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("server:dismiss")
+@NeedsNoGrant
 @Command(
     header = "Removes a server that has stopped reporting.",
     description =

@@ -2,6 +2,7 @@ package io.stillpoint.console.server;
 
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.server.config.Lifecycle;
 import java.util.Collection;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Command;
  */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("server:stop")
+@NeedsNoGrant
 @Command(header = "Stops the server after finishing requests in flight.", footer = "  server:stop")
 public final class ServerStop extends ShellCommand {
   @Activate BundleContext context;

@@ -3,6 +3,7 @@ package io.stillpoint.console.snapshot;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.Snapshots;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import picocli.CommandLine.Parameters;
 /** Closes an open snapshot. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("snapshot:close")
+@NeedsNoGrant
 @Command(
     header = "Closes a snapshot, canceling its export or backup.",
     footer = "  snapshot:close 3")

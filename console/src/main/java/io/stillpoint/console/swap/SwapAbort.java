@@ -1,6 +1,7 @@
 package io.stillpoint.console.swap;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
@@ -12,6 +13,7 @@ import picocli.CommandLine.Command;
 /** Aborts swaps that have not reached cutover. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("swap:abort")
+@NeedsNoGrant
 @Command(
     header = "Cancels a swap before cutover.",
     description =

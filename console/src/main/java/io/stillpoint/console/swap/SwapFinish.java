@@ -1,6 +1,7 @@
 package io.stillpoint.console.swap;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
@@ -13,6 +14,7 @@ import picocli.CommandLine.Option;
 /** Completes swaps by deleting their old copies. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("swap:finish")
+@NeedsNoGrant
 @Command(
     header = "Ends a swap after cutover and deletes the old copy.",
     description = "The table stays where it is. After this, swap:back is no longer possible.")

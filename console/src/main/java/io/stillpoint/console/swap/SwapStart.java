@@ -13,6 +13,7 @@ import io.stillpoint.console.job.JobDisplay;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Backends;
+import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -170,5 +172,10 @@ public final class SwapStart extends ShellCommand {
                   .formatted(source));
     }
     return selected;
+  }
+
+  @Override
+  protected Set<Permission> requiredGrants() {
+    return Set.of(Permission.MOVE_TABLES);
   }
 }

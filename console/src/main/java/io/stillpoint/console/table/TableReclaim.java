@@ -4,6 +4,7 @@ import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.Tables;
 import java.util.List;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Parameters;
 /** Deletes orphans and fails if any of them had to be skipped (DROP-11). */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("table:reclaim")
+@NeedsNoGrant
 @Command(
     header = "Permanently deletes orphans listed by table:orphans.",
     description =

@@ -171,8 +171,9 @@ public final class TriggerCreate extends ShellCommand {
     }
   }
 
+  /** A function receives items, and its failures become items of the dead-letter table. */
   @Override
   protected Set<Permission> requiredGrants() {
-    return Set.of(Permission.READ_ITEMS);
+    return deadLetterTable.isEmpty() ? Set.of(Permission.READ_ITEMS) : super.requiredGrants();
   }
 }

@@ -4,6 +4,7 @@ import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.triggers.admin.Triggers;
 import java.util.List;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Parameters;
 /** Deletes a trigger. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("trigger:delete")
+@NeedsNoGrant
 @Command(
     header = "Deletes a stream trigger with its checkpoints.",
     footer = "  trigger:delete trigger-1a2b3c4d")

@@ -4,6 +4,7 @@ import static io.stillpoint.console.command.Services.Provider.ADMIN_LISTENER;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.NeedsNoGrant;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import picocli.CommandLine.Command;
 /** Ends the web console's sessions and invalidates unused tokens. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("console:revoke")
+@NeedsNoGrant
 @Command(header = "Signs everyone out of this server's web console.", footer = "  console:revoke")
 public final class ConsoleRevoke extends ShellCommand {
   @Reference volatile Optional<AdminListener> listenerService;

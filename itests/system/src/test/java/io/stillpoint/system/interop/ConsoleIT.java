@@ -94,7 +94,7 @@ class ConsoleIT {
     signIn(
         AdminClient.parse(
                 admin.shell(
-                    "operator:create", "ada", "--role=administrator", "--read-items", "--json"))
+                    "operator:create", "ada", "--role=administrator", "--edit-items", "--json"))
             .get("token")
             .asText());
     browser.type("dialog [name=name]", "second");

@@ -54,7 +54,7 @@ class RolloutIT {
     }
     awaitHealthy();
     succeeds(deployment.local(0, "setting:set rollout.canaryMillis=0"));
-    administrator = deployment.newOperator("ada --role administrator --read-items --install-code");
+    administrator = deployment.newOperator("ada --role administrator --edit-items --install-code");
     CountingLoad.createTable(deployment.servers.get(0));
     deployment.release("1.0.0", 1, "");
     try (CountingLoad load = new CountingLoad(deployment.servers)) {
@@ -255,6 +255,11 @@ class RolloutIT {
     fails(deployment.remote(1, plain, "key:create mine"), "--read-items");
     fails(deployment.remote(1, plain, "operator:revoke ada"), "--install-code");
     fails(deployment.remote(1, plain, "operator:create more --read-items"), "--read-items");
+    String reader = deployment.newOperator("rex --role administrator --read-items");
+    fails(deployment.remote(1, reader, "instance:add mine --backend postgres"), "--edit-items");
+    fails(deployment.remote(1, reader, "swap:start Counters --to mine"), "--edit-items");
+    fails(deployment.remote(1, plain, "home:move --to main"), "--edit-items");
+    assertAudited(1, "pat.*home:move.*denied");
     fails(remote(1, "snapshot:export Counters /tmp/counters"), "the server's machine");
     fails(remote(1, "instance:change main host=127.0.0.2"), "remote.NAME=");
     assertAudited(1, "ada.*instance:change.*127.0.0.2.*failed");

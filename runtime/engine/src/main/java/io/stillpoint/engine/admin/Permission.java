@@ -6,13 +6,21 @@ import java.util.Set;
 public enum Permission {
   VIEW("the role viewer"),
   ADMINISTER("the role administrator"),
-  /** Also needed to create an access key, and to choose where data goes. */
+  /** Also needed to create a read-only access key, or a trigger. */
   READ_ITEMS("the grant --read-items"),
-  /** Create and delete tables and change items in the web console, and let keys and roles do so. */
+  /**
+   * Change items and tables in the web console, let keys and roles do so, and choose the databases
+   * and stores that hold them.
+   */
   EDIT_ITEMS("the grant --edit-items, or a server with --dev"),
   INSTALL_CODE("the grant --install-code"),
   /** Name any file or secret of the server. No credential has this permission. */
-  SERVER_SHELL("a shell on the server's machine");
+  SERVER_SHELL("a shell on the server's machine"),
+  /**
+   * Swap or restore tables to existing instances. Never stored: it comes with {@link #EDIT_ITEMS},
+   * and with a session from {@code console:token}.
+   */
+  MOVE_TABLES("the grant --edit-items");
 
   /** What it takes to decide who may read and write items through the API. */
   public static final Set<Permission> ITEM_ACCESS = Set.of(READ_ITEMS, EDIT_ITEMS);
