@@ -71,7 +71,7 @@ public final class TestShell {
   }
 
   /** Creates a component and sets its references, as Declarative Services would. */
-  private <T> T create(Class<T> component) {
+  public <T> T create(Class<T> component) {
     try {
       T instance = component.getConstructor().newInstance();
       for (Class<?> type = component; type != null; type = type.getSuperclass()) {
@@ -133,7 +133,7 @@ public final class TestShell {
    * Creates a stub that returns a result by method name and fails on any other method. A result
    * that is an exception is thrown, and an {@link Answer} is computed from the arguments.
    */
-  static <S> S stub(Class<S> type, Map<String, ?> results) {
+  public static <S> S stub(Class<S> type, Map<String, ?> results) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
@@ -157,7 +157,7 @@ public final class TestShell {
         null);
   }
 
-  interface Answer {
+  public interface Answer {
     Object to(Object[] arguments);
   }
 

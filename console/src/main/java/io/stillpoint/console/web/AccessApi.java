@@ -3,8 +3,8 @@ package io.stillpoint.console.web;
 import static io.stillpoint.console.command.Services.require;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.stillpoint.console.command.Invoker;
 import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.web.Route.Call;
 import io.stillpoint.engine.admin.AccessDecisions;
 import io.stillpoint.engine.admin.IssuerDefinition;
 import io.stillpoint.engine.admin.Roles;
@@ -20,8 +20,6 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(service = AccessApi.class)
 public final class AccessApi {
-  static final String EXPLAIN = "/api/access/explain";
-
   @Reference volatile Optional<Roles> roleService;
   @Reference volatile Optional<AccessDecisions> decisionService;
   @Reference Shell shell;
@@ -36,8 +34,9 @@ public final class AccessApi {
     return new Overview(roles.list(), roles.issuers(), require(decisionService).recentDenials());
   }
 
-  /** Runs {@code policy:explain} with the fields of the page's form, and returns its JSON. */
-  String explain(Invoker operator, JsonNode form) {
+  /** Runs {@code policy:explain} with the fields of the page's form, and sends its JSON. */
+  void explain(Call call) {
+    JsonNode form = call.body();
     List<String> arguments = new ArrayList<>(List.of("--json"));
     for (String option :
         List.of("key", "account", "request", "operation", "source-ip", "session-policy")) {
@@ -53,6 +52,8 @@ public final class AccessApi {
     if (form.hasNonNull("role")) {
       arguments.addAll(List.of("--", form.path("role").asText()));
     }
-    return shell.executeAs(operator, "policy:explain", arguments.toArray(String[]::new));
+    String result =
+        shell.executeAs(call.operator(), "policy:explain", arguments.toArray(String[]::new));
+    call.exchange().sendJsonText(200, result);
   }
 }

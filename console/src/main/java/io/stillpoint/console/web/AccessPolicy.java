@@ -22,8 +22,8 @@ final class AccessPolicy {
   private static final Logger LOG = LoggerFactory.getLogger(AccessPolicy.class);
 
   /**
-   * A session from console:token may do all but edit items, and name the server's files and
-   * secrets.
+   * A session from console:token may do all but what needs the grant to edit items or a local
+   * shell. It may move tables between existing instances, because a local user has issued it.
    */
   private static final Set<Permission> SESSION_PERMISSIONS =
       Set.copyOf(EnumSet.complementOf(EnumSet.of(Permission.SERVER_SHELL, Permission.EDIT_ITEMS)));
@@ -41,8 +41,49 @@ final class AccessPolicy {
     this.sessions = sessions;
   }
 
+  /**
+   * Returns the caller, or empty if the access needs no sign-in. May block.
+   *
+   * @throws HttpException if the request lacks the access
+   */
+  Optional<Invoker> authorize(Access access, WebExchange exchange) {
+    return switch (access) {
+      case PROBE -> Optional.empty();
+      case SCRAPER -> {
+        requireScraper(exchange);
+        yield Optional.empty();
+      }
+      case VISITOR -> {
+        requireOwnOrigin(exchange);
+        yield Optional.empty();
+      }
+      case READER -> {
+        requireOwnOrigin(exchange);
+        requireReader(exchange);
+        yield Optional.empty();
+      }
+      case SIGNED_IN -> Optional.of(requireInvoker(access, exchange));
+      case REMOTE_SHELL -> {
+        Invoker invoker = requireInvoker(access, exchange);
+        if (!exchange.hasOperatorToken()) {
+          throw new HttpException(403, "Remote commands need a token from operator:create.");
+        }
+        yield Optional.of(invoker);
+      }
+      case ADMINISTRATOR -> Optional.of(requireInvoker(access, exchange, Permission.ADMINISTER));
+      case TABLE_MOVER ->
+          Optional.of(
+              requireInvoker(access, exchange, Permission.ADMINISTER, Permission.MOVE_TABLES));
+      case CODE_INSTALLER ->
+          Optional.of(
+              requireInvoker(access, exchange, Permission.ADMINISTER, Permission.INSTALL_CODE));
+      case ITEM_READER -> Optional.of(requireExplorer(access, exchange, Permission.READ_ITEMS));
+      case ITEM_EDITOR -> Optional.of(requireExplorer(access, exchange, Permission.EDIT_ITEMS));
+    };
+  }
+
   /** Rejects DNS rebinding and requests from the pages of other origins. */
-  void requireOwnOrigin(WebExchange exchange) {
+  private void requireOwnOrigin(WebExchange exchange) {
     // No page of another site has an operator's token.
     if (!hasKnownHost(exchange) && remote.authenticate(exchange.bearerToken()).isEmpty()) {
       throw new HttpException(
@@ -68,13 +109,13 @@ final class AccessPolicy {
         || user(exchange).isPresent();
   }
 
-  void requireReader(WebExchange exchange) {
+  private void requireReader(WebExchange exchange) {
     if (!mayRead(exchange)) {
       throw signInRequired();
     }
   }
 
-  void requireScraper(WebExchange exchange) {
+  private void requireScraper(WebExchange exchange) {
     if (!mayRead(exchange) && !isMetricsToken(exchange.bearerToken())) {
       throw new HttpException(
           401, "Send the metricsToken of etc/" + AdminSettings.PID + ".cfg as a bearer token.");
@@ -93,16 +134,15 @@ final class AccessPolicy {
 
   /** Returns the operator, or the shell user who created the session's token. */
   Optional<String> user(WebExchange exchange) {
-    return invoker(exchange).map(invoker -> invoker.actor().user());
+    return invoker(Access.SIGNED_IN, exchange).map(invoker -> invoker.actor().user());
   }
 
-  Allowance allowanceFor(WebExchange exchange) {
-    Optional<Invoker> invoker = invoker(exchange);
+  Allowance allowanceFor(Access access, WebExchange exchange) {
+    Optional<Invoker> invoker = invoker(access, exchange);
     if (invoker.isEmpty()) {
       return Allowance.ANONYMOUS;
     }
-    if (invoker.get().may(Permission.EDIT_ITEMS)
-        && exchange.path().startsWith(ItemRequest.PATH + "/")) {
+    if (invoker.get().may(Permission.EDIT_ITEMS) && access == Access.ITEM_EDITOR) {
       return Allowance.ITEM_EDITOR;
     }
     return invoker.get().may(Permission.ADMINISTER) ? Allowance.ADMINISTRATOR : Allowance.VIEWER;
@@ -118,17 +158,17 @@ final class AccessPolicy {
 
   private boolean mayUseItems(WebExchange exchange, Permission grant) {
     return settings.itemExplorer()
-        && invoker(exchange).filter(invoker -> invoker.may(grant)).isPresent();
+        && invoker(Access.SIGNED_IN, exchange).filter(invoker -> invoker.may(grant)).isPresent();
   }
 
-  private Optional<Invoker> invoker(WebExchange exchange) {
+  private Optional<Invoker> invoker(Access access, WebExchange exchange) {
     String token = exchange.bearerToken();
     return sessions
         .userOf(token)
         .map(
             user ->
                 Invoker.remote(
-                    actor(user, exchange),
+                    actor(user, access, exchange),
                     sessions.isForDevelopment() ? DEVELOPER_PERMISSIONS : SESSION_PERMISSIONS))
         .or(
             () ->
@@ -137,24 +177,36 @@ final class AccessPolicy {
                     .map(
                         operator ->
                             Invoker.remote(
-                                actor(operator.name(), exchange), operator.permissions())));
+                                actor(operator.name(), access, exchange), operator.permissions())));
   }
 
-  static Actor actor(String user, WebExchange exchange) {
+  static Actor actor(String user, Access access, WebExchange exchange) {
     return new Actor(
-        exchange.path().equals(ShellApi.PATH) ? "remote" : "console",
-        user,
-        exchange.clientAddress());
+        access == Access.REMOTE_SHELL ? "remote" : "console", user, exchange.clientAddress());
   }
 
-  /** Returns who may act. Blocks, to learn whether another server has revoked the credential. */
-  Invoker requireInvoker(WebExchange exchange) {
-    remote.refreshFor(exchange.bearerToken());
-    if (exchange.hasOperatorToken() && invoker(exchange).isEmpty()) {
+  /** Before an action, this blocks to learn whether another server has revoked the credential. */
+  private Invoker requireInvoker(Access access, WebExchange exchange, Permission... needed) {
+    if (exchange.method().equals("POST")) {
+      remote.refreshFor(exchange.bearerToken());
+    }
+    Optional<Invoker> found = invoker(access, exchange);
+    if (exchange.hasOperatorToken() && found.isEmpty()) {
       throw new HttpException(401, "This operator's token is wrong or was revoked.");
     }
     requireOwnOrigin(exchange);
-    return invoker(exchange).orElseThrow(AccessPolicy::signInRequired);
+    Invoker invoker = found.orElseThrow(AccessPolicy::signInRequired);
+    require(invoker, needed);
+    return invoker;
+  }
+
+  private Invoker requireExplorer(Access access, WebExchange exchange, Permission grant) {
+    Invoker invoker = requireInvoker(access, exchange, grant);
+    if (!settings.itemExplorer()) {
+      throw new HttpException(
+          403, "The item explorer is off. See itemExplorer in etc/" + AdminSettings.PID + ".cfg.");
+    }
+    return invoker;
   }
 
   static void require(Invoker invoker, Permission... needed) {

@@ -53,19 +53,12 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
 
   @Activate
   public AdminListener(
-      Map<String, Object> configuration,
-      BundleContext context,
-      @Reference MonitoringApi monitoring,
-      @Reference StatusApi statusApi,
-      @Reference ActionApi actions,
-      @Reference ShellApi remote) {
+      Map<String, Object> configuration, BundleContext context, @Reference Routes routes) {
     this.context = context;
     Optional.ofNullable(context.getProperty(Development.SIGN_IN_TOKEN))
         .ifPresent(sessions::openForDevelopment);
     String dataFolder = Objects.toString(context.getProperty("stillpoint.data"), "");
-    routers =
-        settings ->
-            new Router(monitoring, statusApi, actions, remote, settings, sessions, dataFolder);
+    routers = settings -> new Router(routes, settings, sessions, dataFolder);
     status = new ConfigurationTracker(context, AdminSettings.PID);
     configure(configuration);
     HealthCheck check = this::checkHealth;

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /** Serves the web console's static files, and its libraries from their WebJars. */
 final class Assets {
   /** Allows no other folder and no {@code ..}, so a path cannot reach other resources. */
-  private static final Pattern PATH =
+  static final Pattern PATH =
       Pattern.compile("/(?:webjars/([a-z]+)/)?((?:[\\w-]+\\.){1,2}(html|css|js|svg))");
 
   private static final Map<String, String> TYPES =

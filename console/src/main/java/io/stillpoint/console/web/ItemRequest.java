@@ -1,10 +1,9 @@
 package io.stillpoint.console.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.stillpoint.console.command.Invoker;
+import io.stillpoint.console.web.Route.Call;
 import io.stillpoint.engine.admin.Items;
-import io.stillpoint.engine.admin.Permission;
-import java.io.IOException;
+import io.stillpoint.server.audit.Actor;
 import java.util.Map;
 
 /**
@@ -12,49 +11,53 @@ import java.util.Map;
  * it.
  */
 final class ItemRequest {
-  static final String PATH = "/api/items";
-
   private final WebExchange exchange;
+  private final Items items;
   private final JsonNode body;
   private final Items.Sender sender;
 
-  /** Authorizes and reads the request. */
-  ItemRequest(Invoker operator, WebExchange exchange, AdminSettings settings) throws IOException {
-    AccessPolicy.require(
-        operator, exchange.path().equals(PATH) ? Permission.READ_ITEMS : Permission.EDIT_ITEMS);
-    if (!settings.itemExplorer()) {
-      throw new HttpException(
-          403, "The item explorer is off. See itemExplorer in etc/" + AdminSettings.PID + ".cfg.");
-    }
-    this.exchange = exchange;
-    body = exchange.readJson();
-    sender = new Items.Sender(operator.actor().user(), operator.actor().address(), text("account"));
+  ItemRequest(Call call, Items items) {
+    this.items = items;
+    exchange = call.exchange();
+    body = call.body();
+    Actor operator = call.operator().actor();
+    sender = new Items.Sender(operator.user(), operator.address(), text("account"));
     if (!sender.account().matches("\\d{12}")) {
       throw new HttpException(400, "An account ID has 12 digits.");
     }
   }
 
-  void run(Items items) throws IOException {
-    switch (exchange.path()) {
-      case PATH -> exchange.sendJsonText(200, items.select(sender, query()));
-      case PATH + "/open" ->
-          exchange.sendJson(200, items.open(sender, text("table"), body.path("key").toString()));
-      default -> {
-        change(items);
-        exchange.sendJson(200, Map.of());
-      }
-    }
+  void select() {
+    exchange.sendJsonText(200, items.select(sender, query()));
   }
 
-  private void change(Items items) {
-    switch (exchange.path()) {
-      case PATH + "/add" -> items.add(sender, text("table"), text("item"));
-      case PATH + "/replace" -> items.replace(sender, basis(), text("item"));
-      case PATH + "/delete" -> items.delete(sender, basis());
-      case PATH + "/create-table" -> items.createTable(sender, body.path("request").toString());
-      case PATH + "/delete-table" -> items.deleteTable(sender, text("table"));
-      default -> throw HttpException.notFound();
-    }
+  void open() {
+    exchange.sendJson(200, items.open(sender, text("table"), body.path("key").toString()));
+  }
+
+  void add() {
+    items.add(sender, text("table"), text("item"));
+    exchange.sendJson(200, Map.of());
+  }
+
+  void replace() {
+    items.replace(sender, basis(), text("item"));
+    exchange.sendJson(200, Map.of());
+  }
+
+  void delete() {
+    items.delete(sender, basis());
+    exchange.sendJson(200, Map.of());
+  }
+
+  void createTable() {
+    items.createTable(sender, body.path("request").toString());
+    exchange.sendJson(200, Map.of());
+  }
+
+  void deleteTable() {
+    items.deleteTable(sender, text("table"));
+    exchange.sendJson(200, Map.of());
   }
 
   private Items.Query query() {

@@ -8,6 +8,7 @@ import io.stillpoint.console.health.CheckResult;
 import io.stillpoint.console.health.HealthMonitor;
 import io.stillpoint.console.metrics.MetricsCollector;
 import io.stillpoint.console.metrics.PrometheusFormat;
+import io.stillpoint.console.web.Route.Call;
 import io.stillpoint.engine.admin.RequestStatistics;
 import java.io.IOException;
 import java.util.List;
@@ -22,14 +23,25 @@ public final class MonitoringApi {
   @Reference volatile Optional<MetricsCollector> metricsService;
   @Reference volatile Optional<RequestStatistics> statisticsService;
 
-  /** Runs the health checks that have a tag. */
-  List<CheckResult> checkHealth(String tag) {
-    return require(healthService, HEALTH_MONITOR).checkTagged(tag);
+  /** Runs the health checks that have a tag, and reports as much as the caller may know. */
+  void sendHealth(WebExchange exchange, String tag, AccessPolicy policy) {
+    List<CheckResult> results = require(healthService, HEALTH_MONITOR).checkTagged(tag);
+    boolean up = results.stream().noneMatch(result -> result.status() == CheckResult.Status.FAILED);
+    if (policy.user(exchange).isEmpty()) {
+      // Load balancers pass the body on, and the details name hosts, schemas and paths.
+      results =
+          policy.mayRead(exchange)
+              ? results.stream().map(CheckResult::withoutDetail).toList()
+              : List.of();
+    }
+    exchange.sendJsonText(up ? 200 : 503, new HealthReport(up, results).toJson());
   }
 
-  /** Returns all metrics in the format {@link PrometheusFormat#CONTENT_TYPE}. */
-  byte[] scrape() throws IOException {
-    return PrometheusFormat.write(
-        statisticsService.orElse(null), require(metricsService, METRICS_COLLECTOR).collectAll());
+  void sendMetrics(Call call) throws IOException {
+    byte[] metrics =
+        PrometheusFormat.write(
+            statisticsService.orElse(null),
+            require(metricsService, METRICS_COLLECTOR).collectAll());
+    call.exchange().send(200, PrometheusFormat.CONTENT_TYPE, metrics);
   }
 }

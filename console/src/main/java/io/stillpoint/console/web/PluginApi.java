@@ -7,7 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.stillpoint.console.command.AuditLog;
 import io.stillpoint.console.command.Invoker;
 import io.stillpoint.console.command.Shell;
-import io.stillpoint.engine.admin.Permission;
+import io.stillpoint.console.web.Route.Call;
+import io.stillpoint.console.web.Route.Handler;
 import io.stillpoint.engine.admin.Quarantine;
 import io.stillpoint.engine.admin.QuarantineSummary;
 import io.stillpoint.plugins.PluginActivity;
@@ -82,35 +83,52 @@ public final class PluginApi {
     return require(pluginService, PLUGIN_MANAGER).trust() == TrustMode.SIGNED;
   }
 
-  /** Performs an action for a signed-in operator, and returns a value for {@code Json}. */
-  Object run(Invoker operator, String action, JsonNode body, AdminSettings settings) {
-    String id = body.path("upload").asText();
-    return switch (action) {
-      case "upload" ->
-          beginUpload(operator, body.path("name").asText(), body.path("size").asLong(), settings);
-      case "inspect" -> withUpload(operator, id, settings, jar -> inspect(operator, jar));
-      case "install", "update" ->
-          withUpload(operator, id, settings, jar -> apply(operator, action, jar, body));
-      case "start", "stop", "uninstall", "rollback" -> command(operator, action, name(body), body);
-      case "lift" -> command(operator, "quarantine", "--lift=" + name(body), body);
-      default -> throw HttpException.notFound();
-    };
+  /** Runs a command on the bundle that the request names. */
+  Handler onBundle(String command) {
+    return Route.json(call -> command(call.operator(), command, name(call.body()), call.body()));
   }
 
-  private synchronized Object beginUpload(
-      Invoker operator, String name, long size, AdminSettings settings) {
-    requireUploads(operator, settings);
+  /** Runs a command with the upload that the request names. */
+  Handler onUpload(String command) {
+    return Route.json(
+        call ->
+            withUpload(
+                uploadId(call),
+                call.settings(),
+                jar -> apply(call.operator(), command, jar, call.body())));
+  }
+
+  Object inspectUpload(Call call) {
+    return withUpload(uploadId(call), call.settings(), jar -> inspect(call.operator(), jar));
+  }
+
+  Object liftQuarantine(Call call) {
+    JsonNode body = call.body();
+    return command(call.operator(), "backend:quarantine", "--lift=" + name(body), body);
+  }
+
+  private static String uploadId(Call call) {
+    return call.body().path("upload").asText();
+  }
+
+  synchronized Object beginUpload(Call call) {
+    JsonNode body = call.body();
+    requireUploads(call.settings());
     endUpload();
-    upload = new JarUpload(context.getDataFile("upload").toPath(), name, size);
+    upload =
+        new JarUpload(
+            context.getDataFile("upload").toPath(),
+            body.path("name").asText(),
+            body.path("size").asLong());
     return Map.of("upload", upload.id());
   }
 
-  /** Adds a part to an upload. The caller closes the stream. */
-  Object append(Invoker operator, String id, InputStream part, AdminSettings settings) {
+  /** Adds a part to an upload. */
+  Object append(Call call) {
+    InputStream part = call.exchange().binaryBody();
     return withUpload(
-        operator,
-        id,
-        settings,
+        call.parameter("upload"),
+        call.settings(),
         jar -> {
           jar.append(part);
           return Map.of();
@@ -125,7 +143,6 @@ public final class PluginApi {
       Invoker operator, String id, AdminSettings settings, Function<Invoker, String> command) {
     JarUpload taken =
         withUpload(
-            operator,
             id,
             settings,
             jar -> {
@@ -142,8 +159,8 @@ public final class PluginApi {
 
   /** Uses the current upload, and deletes it after any failure. */
   private synchronized <T> T withUpload(
-      Invoker operator, String id, AdminSettings settings, Function<JarUpload, T> action) {
-    requireUploads(operator, settings);
+      String id, AdminSettings settings, Function<JarUpload, T> action) {
+    requireUploads(settings);
     if (upload == null || !upload.id().equals(id)) {
       throw new HttpException(
           409, "This upload has ended, or another replaced it. Upload the jar again.");
@@ -163,8 +180,7 @@ public final class PluginApi {
     }
   }
 
-  private void requireUploads(Invoker operator, AdminSettings settings) {
-    AccessPolicy.require(operator, Permission.INSTALL_CODE);
+  private void requireUploads(AdminSettings settings) {
     if (!settings.pluginUpload().orElseGet(this::mayUploadByDefault)) {
       throw new HttpException(
           403, "Uploads are off. See pluginUpload in etc/" + AdminSettings.PID + ".cfg.");
@@ -180,11 +196,11 @@ public final class PluginApi {
         () -> new Inspected(require(pluginService, PLUGIN_MANAGER).inspect(file), jar.sha256()));
   }
 
-  private Object apply(Invoker operator, String action, JarUpload jar, JsonNode body) {
+  private Object apply(Invoker operator, String command, JarUpload jar, JsonNode body) {
     if (!jar.isInspected()) {
       throw new HttpException(400, "Inspect the upload first.");
     }
-    Object result = command(operator.withUpload(jar.file()), action, jar.file().toString(), body);
+    Object result = command(operator.withUpload(jar.file()), command, jar.file().toString(), body);
     endUpload();
     return result;
   }
@@ -204,6 +220,6 @@ public final class PluginApi {
             .filter(flag -> body.path(flag).booleanValue())
             .map("--"::concat);
     String[] arguments = Stream.concat(Stream.of(argument), flags).toArray(String[]::new);
-    return Map.of("output", shell.executeAs(operator, "backend:" + command, arguments));
+    return Map.of("output", shell.executeAs(operator, command, arguments));
   }
 }

@@ -7,6 +7,8 @@ import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.command.AuditLog;
 import io.stillpoint.console.command.Invoker;
 import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.web.Route.Call;
+import io.stillpoint.console.web.Route.Handler;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Progress;
@@ -54,22 +56,21 @@ public final class RecoveryApi {
     return Map.copyOf(verifications);
   }
 
-  /** Performs an action for a signed-in operator, and returns a value for {@code Json}. */
-  Object run(Invoker operator, String action, JsonNode body) {
-    return switch (action) {
-      case "backup:create", "backup:restore", "table:verify" -> startJob(operator, action, body);
-      case "job:cancel" ->
-          runCommand(operator, action, options(body), operands(body, RecoveryApi::jobId));
-      case "backup:verify" -> startVerification(operator, word(body.path("operands").path(0)));
-      default -> throw HttpException.notFound();
-    };
+  Object cancelJob(Call call) {
+    JsonNode body = call.body();
+    return runCommand(
+        call.operator(), "job:cancel", options(body), operands(body, RecoveryApi::jobId));
   }
 
   /** Runs a command that starts a job, and does not wait for the job. */
-  private Object startJob(Invoker operator, String command, JsonNode body) {
-    List<String> options = new ArrayList<>(options(body));
-    options.add("--no-wait");
-    return runCommand(operator, command, options, operands(body, RecoveryApi::word));
+  Handler startJob(String command) {
+    return Route.json(
+        call -> {
+          JsonNode body = call.body();
+          List<String> options = new ArrayList<>(options(body));
+          options.add("--no-wait");
+          return runCommand(call.operator(), command, options, operands(body, RecoveryApi::word));
+        });
   }
 
   private Object runCommand(
@@ -122,7 +123,9 @@ public final class RecoveryApi {
   }
 
   /** Verifies in the background, because reading a large backup outlasts a request. */
-  private Object startVerification(Invoker operator, String id) {
+  Object startVerification(Call call) {
+    Invoker operator = call.operator();
+    String id = word(call.body().path("operands").path(0));
     Backups backups = require(backupService);
     try {
       if (backups.list().stream().noneMatch(backup -> backup.id().equals(id))) {

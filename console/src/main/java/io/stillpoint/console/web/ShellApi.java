@@ -5,6 +5,7 @@ import io.stillpoint.console.command.Invoker;
 import io.stillpoint.console.command.ProgressBar;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.socket.FrameWriter;
+import io.stillpoint.console.web.Route.Call;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Operators;
 import io.stillpoint.engine.admin.Permission;
@@ -32,8 +33,6 @@ import org.slf4j.LoggerFactory;
  */
 @Component(service = ShellApi.class)
 public final class ShellApi {
-  static final String PATH = "/api/shell";
-
   private static final Logger LOG = LoggerFactory.getLogger(ShellApi.class);
 
   /** Leaves most of the listener's workers to health probes and the web console. */
@@ -74,7 +73,9 @@ public final class ShellApi {
     }
   }
 
-  void run(Invoker operator, WebExchange exchange, AdminSettings settings) throws IOException {
+  void run(Call call) throws IOException {
+    Invoker operator = call.operator();
+    WebExchange exchange = call.exchange();
     String upload = exchange.header("X-Stillpoint-Upload");
     if (!upload.isEmpty()) {
       AccessPolicy.require(operator, Permission.ADMINISTER, Permission.INSTALL_CODE);
@@ -99,7 +100,7 @@ public final class ShellApi {
               () ->
                   upload.isEmpty()
                       ? command.apply(operator)
-                      : plugins.consume(operator, upload, settings.forRequest(exchange), command));
+                      : plugins.consume(operator, upload, call.settings(), command));
       frames.writeExit(shell.hasCommand(words[0]) ? status : NOT_FOUND);
     } finally {
       commands.release();

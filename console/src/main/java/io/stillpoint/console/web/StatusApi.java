@@ -19,6 +19,8 @@ import io.stillpoint.console.output.Json;
 import io.stillpoint.console.probe.Probe;
 import io.stillpoint.console.recovery.PlanReport;
 import io.stillpoint.console.server.KnownServers;
+import io.stillpoint.console.web.Route.Call;
+import io.stillpoint.console.web.Route.Handler;
 import io.stillpoint.engine.admin.BackendDetails;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.Jobs;
@@ -43,11 +45,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -58,28 +58,6 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(service = StatusApi.class)
 public final class StatusApi {
-  private static final Set<String> RESOURCES =
-      Set.of(
-          "requests",
-          "backends",
-          "tables",
-          "swaps",
-          "jobs",
-          "poller",
-          "health",
-          "metrics",
-          "servers",
-          "migrations",
-          "archives",
-          "recovery",
-          "access",
-          "instances");
-
-  /** A resource of one table, such as {@code table:000000000000:Music}. */
-  private static final Pattern OF_TABLE =
-      Pattern.compile("(table|archives|verifications):(\\d{12}):([\\w.-]{3,255})");
-
-  private static final String BACKUP_SEARCH = "backups:";
   private static final int MAX_BACKUPS = 500;
 
   /** Limits the load that many open pages cause. */
@@ -106,7 +84,6 @@ public final class StatusApi {
   @Reference Instances instances;
   @Reference PluginApi plugins;
   @Reference RecoveryApi recovery;
-  @Reference AccessApi access;
 
   private final Map<String, Probe<Object>> probes = new ConcurrentHashMap<>();
 
@@ -131,25 +108,25 @@ public final class StatusApi {
   /** Leaves out the findings, which name item keys: reading may need no sign-in. */
   record Verified(String scope, Instant time, long items, long mismatches, long repaired) {}
 
-  /** Returns a resource as a value for {@code Json}, or throws {@link AdminException}. */
-  Object read(String resource, AdminSettings settings) {
-    Matcher ofTable = OF_TABLE.matcher(resource);
-    if (ofTable.matches()) {
-      // Clients choose these names, so their probes must not accumulate.
-      probes.values().removeIf(probe -> probe.hasExpired(MAX_AGE));
-      return probe(
-          resource, () -> readOfTable(ofTable.group(1), ofTable.group(2), ofTable.group(3)));
-    }
-    if (resource.startsWith(BACKUP_SEARCH)) {
-      return searchBackups(resource.substring(BACKUP_SEARCH.length()).toLowerCase(Locale.ROOT));
-    }
-    if (resource.equals("plugins")) {
-      return probe(resource, plugins::status).under(settings);
-    }
-    if (!RESOURCES.contains(resource)) {
-      throw HttpException.notFound();
-    }
-    return probe(resource, () -> load(resource));
+  /** Responds with a value for {@code Json} that is the same for all callers of the route. */
+  Handler shared(Supplier<Object> source) {
+    return Route.json(call -> probe(call.exchange().path(), source));
+  }
+
+  /** Like {@link #shared}, for a source that takes the account and the table in the path. */
+  Handler sharedOfTable(BiFunction<String, String, Object> source) {
+    return Route.json(
+        call -> {
+          // Clients choose these names, so their probes must not accumulate.
+          probes.values().removeIf(probe -> probe.hasExpired(MAX_AGE));
+          return probe(
+              call.exchange().path(),
+              () -> source.apply(call.parameter("account"), call.parameter("table")));
+        });
+  }
+
+  PluginApi.Status plugins(Call call) {
+    return probe("plugins", plugins::status).under(call.settings());
   }
 
   /** Lists the triggers. The errors of their functions can quote items. */
@@ -159,35 +136,37 @@ public final class StatusApi {
         .toList();
   }
 
-  private Object readOfTable(String kind, String account, String name) {
-    return switch (kind) {
-      case "table" -> {
-        Tables tables = require(tableService);
-        yield new Table(
-            tables.settings(account, name),
-            Json.read(tables.describeJson(account, name)).path("Table"),
-            require(statisticsService).usage().tables().stream()
-                .filter(row -> row.account().equals(account) && row.name().equals(name))
-                .findAny());
-      }
-      case "archives" -> require(disasterRecoveryService).archives(account, name);
-      default ->
-          probe("verifications", () -> require(verifierService).list()).stream()
-              .filter(last -> last.account().equals(account) && last.table().equals(name))
-              .map(
-                  last ->
-                      new Verified(
-                          last.scope().label(),
-                          last.time(),
-                          last.items(),
-                          last.mismatches(),
-                          last.repaired()))
-              .toList();
-    };
+  Table table(String account, String name) {
+    Tables tables = require(tableService);
+    return new Table(
+        tables.settings(account, name),
+        Json.read(tables.describeJson(account, name)).path("Table"),
+        require(statisticsService).usage().tables().stream()
+            .filter(row -> row.account().equals(account) && row.name().equals(name))
+            .findAny());
   }
 
-  /** Finds the backups whose ACCOUNT:TABLE:NAME contains a lower-case text. */
-  private BackupPage searchBackups(String text) {
+  Object archives(String account, String name) {
+    return require(disasterRecoveryService).archives(account, name);
+  }
+
+  List<Verified> verifications(String account, String name) {
+    return probe("verifications", () -> require(verifierService).list()).stream()
+        .filter(last -> last.account().equals(account) && last.table().equals(name))
+        .map(
+            last ->
+                new Verified(
+                    last.scope().label(),
+                    last.time(),
+                    last.items(),
+                    last.mismatches(),
+                    last.repaired()))
+        .toList();
+  }
+
+  /** Finds the backups whose ACCOUNT:TABLE:NAME contains a text, in any case. */
+  BackupPage searchBackups(Call call) {
+    String text = call.parameter("text").toLowerCase(Locale.ROOT);
     List<BackupSummary> matches =
         probe("backups", () -> require(backupService).list()).stream()
             .filter(
@@ -211,41 +190,69 @@ public final class StatusApi {
             .await(Deadline.after(TIMEOUT));
   }
 
-  private Object load(String resource) {
-    return switch (resource) {
-      case "requests" ->
-          new Requests(
-              System.currentTimeMillis(),
-              RequestStatistics.BUCKET_BOUNDS,
-              require(statisticsService).counts());
-      case "backends" ->
-          instances.list().stream().map(row -> new Instance(row, instances.describe(row))).toList();
-      case "access" -> access.overview();
-      case "tables" -> require(tableService).list();
-      case "swaps" -> require(swapService).list();
-      case "jobs" -> require(jobService).list();
-      case "poller" -> require(pollerService).status();
-      case "servers" -> KnownServers.read(require(serverService));
-      case "migrations" -> require(migrationService).list();
-      case "archives" -> require(disasterRecoveryService).archivedTables();
-      case "recovery" -> PlanReport.of(require(plannerService).plan(), Map.of(), instances.list());
-      case "health" ->
-          DeploymentHealth.byCause(
-              DeploymentHealth.combine(
-                  require(healthService, HEALTH_MONITOR).recentResults(),
-                  serverService.map(Servers::lastKnownOthers).orElse(List.of())));
-      case "instances" ->
-          new InstanceForms(
-              require(configurationService, Services.Provider.PLUGIN_MANAGER).instances(),
-              require(configurationService, Services.Provider.PLUGIN_MANAGER).settings(),
-              require(bundleService, Services.Provider.PLUGIN_MANAGER).all().stream()
-                  .collect(
-                      Collectors.toMap(
-                          BackendBundle::backend,
-                          BackendBundle::settings,
-                          (first, second) -> first)));
-      case "metrics" -> require(metricsService, METRICS_COLLECTOR).collectContributed();
-      default -> throw new IllegalArgumentException(resource);
-    };
+  Object requests() {
+    return new Requests(
+        System.currentTimeMillis(),
+        RequestStatistics.BUCKET_BOUNDS,
+        require(statisticsService).counts());
+  }
+
+  Object backends() {
+    return instances.list().stream()
+        .map(row -> new Instance(row, instances.describe(row)))
+        .toList();
+  }
+
+  Object tables() {
+    return require(tableService).list();
+  }
+
+  Object swaps() {
+    return require(swapService).list();
+  }
+
+  Object jobs() {
+    return require(jobService).list();
+  }
+
+  Object poller() {
+    return require(pollerService).status();
+  }
+
+  Object servers() {
+    return KnownServers.read(require(serverService));
+  }
+
+  Object migrations() {
+    return require(migrationService).list();
+  }
+
+  Object archivedTables() {
+    return require(disasterRecoveryService).archivedTables();
+  }
+
+  Object recoveryPlan() {
+    return PlanReport.of(require(plannerService).plan(), Map.of(), instances.list());
+  }
+
+  Object health() {
+    return DeploymentHealth.byCause(
+        DeploymentHealth.combine(
+            require(healthService, HEALTH_MONITOR).recentResults(),
+            serverService.map(Servers::lastKnownOthers).orElse(List.of())));
+  }
+
+  Object instanceForms() {
+    return new InstanceForms(
+        require(configurationService, Services.Provider.PLUGIN_MANAGER).instances(),
+        require(configurationService, Services.Provider.PLUGIN_MANAGER).settings(),
+        require(bundleService, Services.Provider.PLUGIN_MANAGER).all().stream()
+            .collect(
+                Collectors.toMap(
+                    BackendBundle::backend, BackendBundle::settings, (first, second) -> first)));
+  }
+
+  Object metrics() {
+    return require(metricsService, METRICS_COLLECTOR).collectContributed();
   }
 }

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
  */
 final class SwapRequest {
   private final Actor operator;
+  private final Swaps swaps;
+  private final Optional<Backends> backends;
   private final String account;
   private final List<String> tables;
   private final String target;
@@ -29,7 +31,9 @@ final class SwapRequest {
    * Reads {@code account} and {@code tables} from the body, and for a new swap {@code target} and
    * {@code allowVolatile}.
    */
-  SwapRequest(JsonNode body, Actor operator) {
+  SwapRequest(JsonNode body, Actor operator, Swaps swaps, Optional<Backends> backends) {
+    this.swaps = swaps;
+    this.backends = backends;
     this.operator = operator;
     account = body.path("account").asText();
     tables = body.path("tables").valueStream().map(JsonNode::asText).distinct().toList();
@@ -43,22 +47,32 @@ final class SwapRequest {
     }
   }
 
-  Object run(String action, Swaps swaps, Optional<Backends> backends) {
-    String destination = " --to " + target + (allowVolatile ? " --volatile" : "");
-    return switch (action) {
-      case "dry-run" ->
-          audit("swap:start", destination + " --dry-run", () -> dryRun(swaps, backends));
-      case "start" ->
-          audit(
-              "swap:start", destination, () -> swaps.begin(account, tables, target, allowVolatile));
-      case "abort" -> audit("swap:abort", "", () -> swaps.abort(account, tables));
-      case "back" -> audit("swap:back", "", () -> swaps.back(account, tables));
-      case "finish" -> audit("swap:finish", "", () -> swaps.finish(account, tables));
-      default -> throw HttpException.notFound();
-    };
+  Object dryRun() {
+    return audit("swap:start", destination() + " --dry-run", this::plan);
   }
 
-  private DryRun dryRun(Swaps swaps, Optional<Backends> backends) {
+  Object start() {
+    return audit(
+        "swap:start", destination(), () -> swaps.begin(account, tables, target, allowVolatile));
+  }
+
+  Object abort() {
+    return audit("swap:abort", "", () -> swaps.abort(account, tables));
+  }
+
+  Object back() {
+    return audit("swap:back", "", () -> swaps.back(account, tables));
+  }
+
+  Object finish() {
+    return audit("swap:finish", "", () -> swaps.finish(account, tables));
+  }
+
+  private String destination() {
+    return " --to " + target + (allowVolatile ? " --volatile" : "");
+  }
+
+  private DryRun plan() {
     List<SwapPlan> plans = swaps.plan(account, tables, target, allowVolatile);
     return new DryRun(
         plans, BatchLimitWarning.list(backends, plans.stream().map(SwapPlan::source), target));

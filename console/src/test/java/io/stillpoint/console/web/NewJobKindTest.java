@@ -215,7 +215,7 @@ class NewJobKindTest {
     StatusApi api = new StatusApi();
     api.jobService = Optional.of(jobs);
 
-    JsonNode job = Json.read(Json.write(api.read("jobs", null))).path(0);
+    JsonNode job = Json.read(Json.write(api.jobs())).path(0);
 
     assertEquals("Counting sheep", job.path("title").asText());
     assertEquals("COUNTING", job.path("state").asText());

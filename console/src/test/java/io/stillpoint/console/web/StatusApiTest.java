@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpVersion;
 import io.stillpoint.backup.admin.DisasterRecovery;
 import io.stillpoint.engine.admin.AdminException;
 import java.lang.reflect.InvocationHandler;
@@ -34,10 +38,17 @@ class StatusApiTest {
     status.disasterRecoveryService =
         Optional.of(
             type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, hang)));
+    Route route =
+        Route.get(
+            "/(?<account>.+):(?<table>.+)", Access.READER, status.sharedOfTable(status::archives));
+    WebExchange exchange = new WebExchange(new NioSocketChannel());
+    exchange.setHead(
+        new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/000000000000:Music"));
+    Route.Call call = new Route.Call(route, exchange, Optional.empty(), null);
     for (int i = 0; i < 3; i++) {
       // Ends the wait, as its timeout would.
       Thread.currentThread().interrupt();
-      assertThrows(AdminException.class, () -> status.read("archives:000000000000:Music", null));
+      assertThrows(AdminException.class, () -> route.handler().serve(call));
       assertTrue(Thread.interrupted());
     }
     reads.acquire();

@@ -1,0 +1,27 @@
+package io.stillpoint.console.web;
+
+/** Who may use a {@link Route}. {@link AccessPolicy#authorize} has the rules. */
+enum Access {
+  /** Anyone, under any host name, because load balancers use their own. */
+  PROBE,
+  /** A {@link #READER} or the holder of the {@code metricsToken}, under any host name. */
+  SCRAPER,
+  /** Anyone but the pages of another site, which the following constants exclude too. */
+  VISITOR,
+  /** Whoever has signed in, or reaches a listener on loopback directly. */
+  READER,
+  /** Whoever has a session or an operator's token. */
+  SIGNED_IN,
+  /** Any operator. A session has only the actions of the pages, which the settings limit. */
+  REMOTE_SHELL,
+  /** An administrator. A shell command that the route runs checks its own grants. */
+  ADMINISTRATOR,
+  /** An administrator who may choose the instance of a table. */
+  TABLE_MOVER,
+  /** An administrator who may change plugins. */
+  CODE_INSTALLER,
+  /** Whoever may read items, while the item explorer is on. */
+  ITEM_READER,
+  /** Whoever may edit items, while the item explorer is on. */
+  ITEM_EDITOR
+}

@@ -1,0 +1,75 @@
+package io.stillpoint.console.web;
+
+import io.stillpoint.console.web.Route.Call;
+import io.stillpoint.server.audit.AuditEvent;
+import io.stillpoint.server.audit.AuditEvent.Result;
+import java.util.Map;
+import java.util.Optional;
+
+/** Signs users in and out, and tells the pages what they may offer. Thread-safe. */
+final class SessionApi {
+  private final Sessions sessions;
+  private final ShellApi remote;
+  private final AccessPolicy policy;
+  private final String dataFolder;
+
+  /**
+   * What the pages may show and offer.
+   *
+   * @param dataFolder for the command that signs in; empty unless the viewer may read
+   */
+  record Viewer(
+      Optional<String> user,
+      boolean mayRead,
+      boolean itemExplorer,
+      boolean mayEdit,
+      String dataFolder) {}
+
+  SessionApi(Sessions sessions, ShellApi remote, AccessPolicy policy, String dataFolder) {
+    this.sessions = sessions;
+    this.remote = remote;
+    this.policy = policy;
+    this.dataFolder = dataFolder;
+  }
+
+  Viewer describe(Call call) {
+    WebExchange exchange = call.exchange();
+    return new Viewer(
+        policy.user(exchange),
+        policy.mayRead(exchange),
+        call.settings().itemExplorer(),
+        policy.mayEdit(exchange),
+        policy.mayRead(exchange) ? dataFolder : "");
+  }
+
+  Sessions.Session signIn(Call call) {
+    String token = call.body().path("token").asText().strip();
+    remote.refreshFor(token);
+    // An operator's token is its own session, which therefore works on every server.
+    Optional<Sessions.Session> session =
+        sessions
+            .signIn(token)
+            .or(
+                () ->
+                    remote
+                        .authenticate(token)
+                        .map(operator -> new Sessions.Session(operator.name(), token)));
+    if (session.isEmpty()) {
+      throw new HttpException(
+          401, "This token is wrong, expired or already used. Run console:token again.");
+    }
+    new AuditEvent(
+            AccessPolicy.actor(session.get().user(), call.route().access(), call.exchange()),
+            "sign-in",
+            "",
+            Result.DONE)
+        .record();
+    return session.get();
+  }
+
+  Object signOut(Call call) {
+    sessions.signOut(call.exchange().bearerToken());
+    new AuditEvent(call.operator().actor(), "sign-out", "", Result.DONE).record();
+    return Map.of();
+  }
+}
