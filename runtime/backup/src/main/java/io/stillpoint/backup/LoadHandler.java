@@ -42,6 +42,16 @@ final class LoadHandler extends BackupJobHandler {
   /** How long the request may take to create the table after it has queued the job. */
   private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(30);
 
+  private static final int MAX_CRASHES = 4;
+
+  private static final Problem KEEPS_CRASHING =
+      Problem.of(
+          Problem.Code.FAILURE,
+          ("The server that ran the job has stopped unexpectedly %d times in a row, and the job got"
+                  + " no further. Its files may need more memory than a server has. Check them and"
+                  + " the servers' logs before you start it again.")
+              .formatted(MAX_CRASHES));
+
   private final ItemSources sources;
   private final Predicate<Instant> suspectsRollbackSince;
   private final JobBudget.Claim claim;
@@ -127,6 +137,9 @@ final class LoadHandler extends BackupJobHandler {
     }
     if (!claim.tryAcquire(table.instance())) {
       return waitForTurn(claim.waitReason());
+    }
+    if (attempt.beginRiskyWork() >= MAX_CRASHES) {
+      return new Step.Stop(KEEPS_CRASHING);
     }
     context.onStep().accept(BackupStep.TABLE_CREATED);
     source = sources.open(job());

@@ -71,6 +71,9 @@ final class BackupServer implements AutoCloseable {
       "'BillingMode':'PAY_PER_REQUEST','AttributeDefinitions':[{'AttributeName':'k','AttributeType':'N'},{'AttributeName':'g','AttributeType':'S'}],'KeySchema':[{'AttributeName':'k','KeyType':'HASH'}],"
           + "'GlobalSecondaryIndexes':[{'IndexName':'byG','KeySchema':[{'AttributeName':'g','KeyType':'HASH'}],'Projection':{'ProjectionType':'KEYS_ONLY'}}]";
 
+  /** For a child process, whose server may resume a job before it can be given a listener. */
+  static Consumer<BackupStep> firstOnStep = step -> {};
+
   final List<BackupStep> steps = new CopyOnWriteArrayList<>();
   final TestEngine engine;
   final SnapshotDirectory directory;
@@ -91,7 +94,7 @@ final class BackupServer implements AutoCloseable {
   final DisasterRecoveryAdmin recovery;
 
   final Client client;
-  volatile Consumer<BackupStep> onStep = step -> {};
+  volatile Consumer<BackupStep> onStep = firstOnStep;
   volatile Runnable beforeSigning = () -> {};
   private final Path folder;
   private final TestBackend backend;

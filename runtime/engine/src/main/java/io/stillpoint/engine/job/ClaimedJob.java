@@ -20,6 +20,8 @@ import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -125,6 +127,18 @@ final class ClaimedJob implements Runnable {
     public void confirm() {
       // Only the token decides. The read saves a write in the usual case.
       abortUnless(() -> isUnchallenged() || storeProgress() == ClaimStatus.HELD);
+    }
+
+    @Override
+    public int beginRiskyWork() {
+      List<String> earlier = progress.counts().silentOwners();
+      // A runner that claims its own job again has not died: it had lost the metadata store.
+      List<String> owners =
+          new ArrayList<>(earlier.contains(token().owner()) ? List.of() : earlier);
+      owners.add(token().owner());
+      progress = progress.withSilentOwners(owners);
+      abortUnless(() -> storeProgress() == ClaimStatus.HELD);
+      return owners.size() - 1;
     }
 
     private boolean isUnchallenged() {
@@ -371,6 +385,8 @@ final class ClaimedJob implements Runnable {
    * not be called during a run.
    */
   void suspend() {
+    saved &= progress.counts().silentOwners().isEmpty();
+    progress = progress.withSilentOwners(List.of());
     try {
       if (!saved && save() == null) {
         return;
@@ -449,6 +465,7 @@ final class ClaimedJob implements Runnable {
 
   /** Saves the failure and returns the job to the queue. Returns null, as no run follows. */
   private @Nullable Duration releaseForRetry() {
+    progress = progress.withSilentOwners(List.of());
     boolean stillOwned = save() != null;
     if (stillOwned) {
       Duration delay = declined ? JobRunner.POLL_INTERVAL : runner.retryDelay(id());

@@ -82,9 +82,9 @@ public interface JobHandler {
   }
 
   /**
-   * The claim under which a handler works. If the job was taken over or canceled, {@link #save} and
-   * {@link #confirm} end the step with an exception, which the handler must let pass. Call them
-   * only on the thread of {@link JobHandler#step}.
+   * The claim under which a handler works. If the job was taken over or canceled, the methods that
+   * block end the step with an exception, which the handler must let pass. Call them only on the
+   * thread of {@link JobHandler#step}.
    */
   interface Attempt {
     /** Returns the token that fences this attempt's publications. */
@@ -101,6 +101,16 @@ public interface JobHandler {
 
     /** Checks with one read that the job is neither taken over nor canceled. Blocks. */
     void confirm();
+
+    /**
+     * Stores that this attempt begins work that could end the server. Call it once, after any wait
+     * for a turn. Blocks.
+     *
+     * @return how many attempts in a row have made this call, and then vanished without recording
+     *     progress, an error or a release. If the runner of any of them is the current one, it has
+     *     survived, and the count starts again
+     */
+    int beginRiskyWork();
   }
 
   /** The result of one step. */

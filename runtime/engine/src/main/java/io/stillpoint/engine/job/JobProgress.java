@@ -6,6 +6,7 @@ import static io.stillpoint.engine.codec.FieldType.INT;
 import static io.stillpoint.engine.codec.FieldType.LONG;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.enumOf;
+import static io.stillpoint.engine.codec.FieldType.listOf;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
 
 import io.stillpoint.api.bytes.Bytes;
@@ -20,6 +21,7 @@ import io.stillpoint.engine.job.JobHandler.Work;
 import io.stillpoint.engine.job.JobReport.Outcome;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +49,7 @@ record JobProgress(
   private static final JobProgress NEW =
       new JobProgress(
           Bytes.EMPTY,
-          new Counts(0, 0, 0),
+          new Counts(0, 0, 0, List.of()),
           Problem.NONE,
           new Effort(new Work(0, 0), Duration.ZERO, null),
           null,
@@ -88,14 +90,22 @@ record JobProgress(
    * @param attempts the number of claims since the job last got further than ever, or was stopped
    * @param furthest the greatest {@link JobHandler.Step.Repeatable#distance} since the last step
    *     whose work was kept
+   * @param silentOwners the runners that have {@linkplain JobHandler.Attempt#beginRiskyWork begun
+   *     risky work} since the job last got further than ever, failed or was released
    */
-  record Counts(long advances, int attempts, long furthest) {
+  record Counts(long advances, int attempts, long furthest, List<String> silentOwners) {
     private static final Layout<Counts> LAYOUT =
         fields ->
             new Counts(
                 fields.required("advances", LONG, Counts::advances),
                 fields.required("attempts", INT, Counts::attempts),
-                fields.required("furthest", LONG, Counts::furthest));
+                fields.required("furthest", LONG, Counts::furthest),
+                Objects.requireNonNullElse(
+                    fields.optional(
+                        "silentOwners",
+                        listOf(TEXT),
+                        counts -> counts.silentOwners().isEmpty() ? null : counts.silentOwners()),
+                    List.of()));
   }
 
   /**
@@ -131,7 +141,12 @@ record JobProgress(
   }
 
   JobProgress withAttempts(int attempts) {
-    Counts next = new Counts(counts.advances(), attempts, counts.furthest());
+    Counts next = new Counts(counts.advances(), attempts, counts.furthest(), counts.silentOwners());
+    return new JobProgress(checkpoint, next, problem, effort, stopReason, outcome);
+  }
+
+  JobProgress withSilentOwners(List<String> owners) {
+    Counts next = new Counts(counts.advances(), counts.attempts(), counts.furthest(), owners);
     return new JobProgress(checkpoint, next, problem, effort, stopReason, outcome);
   }
 
@@ -156,7 +171,9 @@ record JobProgress(
   }
 
   private JobProgress advanced(Bytes next, int attempts, long furthest) {
-    Counts raised = new Counts(counts.advances() + 1, attempts, furthest);
+    // Waiting and repeated work keep the attempts, and excuse no crash either.
+    List<String> silentOwners = attempts == 0 ? List.of() : counts.silentOwners();
+    Counts raised = new Counts(counts.advances() + 1, attempts, furthest, silentOwners);
     return new JobProgress(next, raised, Problem.NONE, effort, stopReason, outcome);
   }
 

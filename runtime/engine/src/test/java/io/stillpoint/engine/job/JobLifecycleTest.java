@@ -20,6 +20,8 @@ import io.stillpoint.engine.time.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -140,6 +142,103 @@ class JobLifecycleTest {
           throw new TransientException("Away.");
         });
     assertEquals(Stage.COMPLETED, awaitEnd().state());
+  }
+
+  /** Runs a step that begins risky work on a new runner, and returns the count of crashes. */
+  private int crashesSeenBy(Duration lease, Function<Attempt, Step> afterwards) {
+    AtomicInteger crashes = new AtomicInteger(-1);
+    JobRunner runner =
+        run(
+            lease,
+            attempt -> {
+              if (crashes.get() >= 0) {
+                return new Step.Blocked(attempt.checkpoint(), LEASE);
+              }
+              int count = attempt.beginRiskyWork();
+              try {
+                return afterwards.apply(attempt);
+              } finally {
+                crashes.set(count);
+              }
+            },
+            Step.Ended::stopped);
+    await(
+        "the step has run",
+        () -> {
+          runner.wake();
+          return crashes.get() >= 0;
+        });
+    return crashes.get();
+  }
+
+  /** The last runner stops without a word, and its lease expires. */
+  private int crashAfter(Function<Attempt, Step> work) {
+    int crashes = crashesSeenBy(Duration.ofSeconds(1), work);
+    runners.get(runners.size() - 1).interrupt();
+    return crashes;
+  }
+
+  private static Step idle(Attempt attempt) {
+    return new Step.Blocked(attempt.checkpoint(), LEASE);
+  }
+
+  @Test
+  void countsCrashesUntilProgressOrRelease() {
+    assertEquals(0, crashAfter(JobLifecycleTest::idle));
+    assertEquals(
+        1,
+        crashAfter(
+            attempt -> {
+              attempt.save(new Step.More(Bytes.utf8("further")));
+              return idle(attempt);
+            }));
+    assertEquals(0, crashAfter(JobLifecycleTest::idle), "[BKP-3/progress-is-no-crash]");
+    assertEquals(1, crashesSeenBy(LEASE, JobLifecycleTest::idle));
+    runners.get(runners.size() - 1).close();
+    assertEquals(0, crashesSeenBy(LEASE, JobLifecycleTest::idle), "[BKP-3/release-is-no-crash]");
+  }
+
+  @Test
+  void countsNoErrorAsCrash() {
+    CountDownLatch added = new CountDownLatch(1);
+    JobRunner runner =
+        run(
+            attempt -> {
+              attempt.beginRiskyWork();
+              await(added);
+              // Keeps this runner from retrying.
+              runners.get(0).interrupt();
+              Thread.interrupted();
+              throw new TransientException("Away.");
+            });
+    added.countDown();
+    await(
+        "the job is released",
+        () -> runner.isStopping() && store.entries().get(0).state() == Job.State.READY);
+    assertEquals(0, crashesSeenBy(LEASE, JobLifecycleTest::idle), "[BKP-3/error-is-no-crash]");
+  }
+
+  /**
+   * This is what an outage of the metadata store leaves: the lease expires, and nothing is stored.
+   */
+  @Test
+  void countsNoCrashOfRunnerThatClaimsItsJobAgain() {
+    List<Integer> crashes = new CopyOnWriteArrayList<>();
+    JobRunner runner =
+        run(
+            Duration.ofMillis(100),
+            attempt -> {
+              crashes.add(attempt.beginRiskyWork());
+              return idle(attempt);
+            },
+            Step.Ended::stopped);
+    await(
+        "the runner has begun five attempts",
+        () -> {
+          runner.wake();
+          return crashes.size() >= 5;
+        });
+    assertEquals(Set.of(0), Set.copyOf(crashes), "[BKP-3/outage-is-no-crash]");
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +17,7 @@ class JobProgressGoldenTest {
   private static final JobProgress PROGRESS =
       new JobProgress(
           Bytes.utf8("c"),
-          new JobProgress.Counts(3, 2, 1),
+          new JobProgress.Counts(3, 2, 1, List.of()),
           FAILURE,
           new JobProgress.Effort(new JobHandler.Work(4, 5, 7), Duration.ofMillis(6), day(1)),
           FAILURE,

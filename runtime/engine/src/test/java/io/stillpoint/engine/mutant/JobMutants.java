@@ -35,6 +35,11 @@ final class JobMutants {
                 LIFECYCLE + "formerOwnerRecordsNoOutcome",
                 "COORD-4/no-outcome")
             .edit(CLAIMED_JOB, "Bytes.EMPTY; saved = false;", "Bytes.EMPTY;"),
+        Mutant.ofEngine(
+                "takes a graceful restart for a crash",
+                LIFECYCLE + "countsCrashesUntilProgressOrRelease",
+                "BKP-3/release-is-no-crash")
+            .edit(CLAIMED_JOB, "saved &= progress.counts().silentOwners().isEmpty();", ""),
         newestToken("progress", NO_STEP, "COORD-4/no-further-step")
             .edit(CLAIMED_JOB, ".checkpoint(claim.token(),", ".checkpoint(TOKENS.get(id()),"),
         newestToken(
