@@ -12,6 +12,7 @@ module io.stillpoint.backup {
   requires io.stillpoint.protocol;
   requires io.stillpoint.server;
   requires io.stillpoint.support;
+  requires java.management;
   // Aircompressor uses sun.misc.Unsafe, but has no descriptor that says so.
   requires jdk.unsupported;
   requires org.apache.felix.healthcheck.api;

@@ -221,6 +221,19 @@ class ArchitectureTest {
   }
 
   @Test
+  void onlyFileInputDecompressesBackupsAndImports() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(PROJECT + "backup..", PROJECT + "migration..")
+        .and()
+        .doNotHaveSimpleName("FileInput")
+        .should()
+        .accessTargetWhere(
+            targets(".*\\.(zip|gzip|compress)\\..*(InputStream|Inflater|Decompressor).<init>"))
+        .check(main);
+  }
+
+  @Test
   @Tag("DEV-5")
   void onlyPlatformMakesPosixCalls() throws IOException {
     // Sources, because attribute names and paths are strings.

@@ -3,6 +3,7 @@ package io.stillpoint.aws;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.HeapLimit;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -62,6 +63,7 @@ record S3Store(S3Client client, String bucket, String root) implements BackupSto
 
   @Override
   public List<StoredObject> list(String prefix) {
+    HeapLimit limit = HeapLimit.forListing(prefix);
     return call(
         "list",
         prefix,
@@ -73,12 +75,14 @@ record S3Store(S3Client client, String bucket, String root) implements BackupSto
                 .filter(object -> !object.key().endsWith("/"))
                 .map(
                     object ->
-                        new StoredObject(object.key().substring(root.length()), object.size()))
+                        new StoredObject(
+                            limit.admit(object.key().substring(root.length())), object.size()))
                 .toList());
   }
 
   @Override
   public List<String> folders(String folder) {
+    HeapLimit limit = HeapLimit.forListing(folder);
     return call(
         "list",
         folder,
@@ -88,7 +92,7 @@ record S3Store(S3Client client, String bucket, String root) implements BackupSto
                     request -> request.bucket(bucket).prefix(path).delimiter("/"))
                 .commonPrefixes()
                 .stream()
-                .map(common -> common.prefix().substring(root.length()))
+                .map(common -> limit.admit(common.prefix().substring(root.length())))
                 .toList());
   }
 

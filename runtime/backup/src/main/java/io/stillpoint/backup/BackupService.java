@@ -334,9 +334,7 @@ public final class BackupService implements AutoCloseable {
       throw TableErrors.exists(table.name());
     }
     // If the store is slow, the job reports an unusable source instead.
-    storeCalls
-        .call(Deadline.after(SOURCE_WAIT), () -> sources.open(job))
-        .ifPresent(ItemSource::close);
+    storeCalls.checkSource(Deadline.after(SOURCE_WAIT), () -> sources.open(job));
     job.sensitivePart().ifPresent(record -> context.signer().sign(List.of(record)));
     // Queue first: a job without a table fails, but a table without a job would stay CREATING.
     jobs().submit(job);

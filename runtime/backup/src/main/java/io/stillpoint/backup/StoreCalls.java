@@ -2,11 +2,14 @@ package io.stillpoint.backup;
 
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.backup.files.ItemSource;
+import io.stillpoint.backup.store.HeapLimit;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -18,7 +21,14 @@ import java.util.function.Supplier;
 public final class StoreCalls {
   private static final int THREADS = 8;
 
+  /** Opening a source can hold a listing and a manifest, each at its {@link HeapLimit}. */
+  private static final long HEAP_BYTES_PER_SOURCE = 256L << 20;
+
   private final Scheduler executor;
+  private final Semaphore sources =
+      new Semaphore(
+          (int) Math.max(1, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_SOURCE),
+          /* fair= */ true);
 
   StoreCalls(EngineClock clock) {
     executor = new Scheduler(clock, "store-call", THREADS);
@@ -44,6 +54,31 @@ public final class StoreCalls {
     } finally {
       result.cancel(false);
     }
+  }
+
+  /**
+   * Throws if the source of a restore or import cannot be opened. Returns without an answer if the
+   * deadline passes first.
+   */
+  void checkSource(Deadline deadline, Supplier<ItemSource> opener) {
+    call(
+        deadline,
+        () -> {
+          try {
+            if (!sources.tryAcquire(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
+              return false;
+            }
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+          }
+          try {
+            opener.get().close();
+            return true;
+          } finally {
+            sources.release();
+          }
+        });
   }
 
   void close() {

@@ -3,7 +3,6 @@ package io.stillpoint.migration;
 import static io.stillpoint.migration.SourceTable.text;
 import static java.util.Objects.requireNonNull;
 
-import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.files.AmazonManifests;
 import io.stillpoint.backup.files.ImportReader;
 import io.stillpoint.backup.files.ItemSource;
@@ -13,8 +12,6 @@ import io.stillpoint.backup.store.DirectoryStore;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.model.ImportFormat;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -27,9 +24,10 @@ record ExportFolder(String path) {
     Instant time;
     try {
       summary =
-          JsonFields.parse(Bytes.wrap(Files.readAllBytes(Path.of(path, AmazonManifests.SUMMARY))));
+          AmazonManifests.readSummary(new DirectoryStore(Path.of(path)), "")
+              .orElseThrow(() -> new IllegalArgumentException("it is missing"));
       time = summary.time("exportTime");
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (BackupException | IllegalArgumentException e) {
       throw SourceException.fatal(
           path
               + " is not the folder of a full export with a readable "

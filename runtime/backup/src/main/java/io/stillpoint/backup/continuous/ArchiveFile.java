@@ -60,7 +60,7 @@ record ArchiveFile(String folder, long time, int count, String previous, String 
     return store
         .get(key())
         .filter(content -> id.equals(checksum(time, count, previous, content)))
-        .map(content -> ItemVersion.decompress(content, count))
+        .map(content -> ItemVersion.decompress(key(), content, count))
         .orElseThrow(
             () ->
                 new BackupException(

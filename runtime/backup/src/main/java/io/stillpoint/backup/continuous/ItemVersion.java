@@ -2,10 +2,15 @@ package io.stillpoint.backup.continuous;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.backup.files.FileInput;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.HeapLimit;
 import io.stillpoint.engine.changelog.LogRecord;
 import io.stillpoint.format.entry.ChangeRecord;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.key.KeyCodec;
+import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.protocol.model.ImportFormat;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -16,7 +21,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
@@ -33,6 +37,12 @@ record ItemVersion(long time, Bytes digest, Bytes json, Bytes deletedKey) {
 
   static final int DIGEST_LENGTH = 16;
   private static final int BUFFER_BYTES = 64 << 10;
+
+  /** Fits any item of 400 KB. */
+  private static final int MAX_JSON_BYTES = 4 << 20;
+
+  /** The heap that a version takes besides its content. */
+  private static final int OBJECT_BYTES = 150;
 
   /** Returns the version of an item in a base copy. */
   static ItemVersion of(Entry item) {
@@ -79,25 +89,42 @@ record ItemVersion(long time, Bytes digest, Bytes json, Bytes deletedKey) {
     return Bytes.wrap(file.toByteArray());
   }
 
-  /** Decodes a file whose checksum has been verified. */
-  static List<ItemVersion> decompress(Bytes file, int count) {
+  /**
+   * Decodes a file. Its checksum proves nothing about its sizes, because anyone can compute one.
+   *
+   * @throws BackupException if it is malformed or too large
+   */
+  static List<ItemVersion> decompress(String key, Bytes file, int count) {
     List<ItemVersion> versions = new ArrayList<>();
+    HeapLimit limit = HeapLimit.forContent(key);
     try (DataInputStream in =
         new DataInputStream(
             new BufferedInputStream(
-                new GZIPInputStream(new ByteArrayInputStream(file.array()), BUFFER_BYTES),
+                new FileInput(
+                    key, new ByteArrayInputStream(file.array()), ImportFormat.Compression.GZIP),
                 BUFFER_BYTES))) {
       while (versions.size() < count) {
-        versions.add(
+        ItemVersion version =
             new ItemVersion(
                 in.readLong(),
                 Bytes.wrap(in.readNBytes(DIGEST_LENGTH)),
-                Bytes.wrap(in.readNBytes(in.readInt())),
-                Bytes.wrap(in.readNBytes(in.readInt()))));
+                readJson(in),
+                readJson(in));
+        limit.charge(OBJECT_BYTES + version.length());
+        versions.add(version);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      throw new BackupException(
+          "The file " + key + " is damaged: " + Throwables.message(e) + ".", e);
     }
     return versions;
+  }
+
+  private static Bytes readJson(DataInputStream in) throws IOException {
+    int length = in.readInt();
+    if (length < 0 || length > MAX_JSON_BYTES) {
+      throw new IOException("an item is too long");
+    }
+    return Bytes.wrap(in.readNBytes(length));
   }
 }

@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.HeapLimit;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.protocol.model.StoredItem;
@@ -39,7 +40,10 @@ final class PointInTimeSource implements ItemSource {
     this.store = store;
     this.files = files;
     this.end = end;
+    HeapLimit limit = HeapLimit.forContent(files.isEmpty() ? "" : files.get(0).folder());
     for (ArchiveFile file : files) {
+      // LatestVersions takes two bits for each version that a file's name declares.
+      limit.charge(file.count() / 4);
       offsets.add(Math.addExact(offsets.get(offsets.size() - 1), file.count()));
     }
     versions = new LatestVersions(offsets.get(files.size()));

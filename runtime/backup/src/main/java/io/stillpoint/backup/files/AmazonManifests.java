@@ -3,11 +3,15 @@ package io.stillpoint.backup.files;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.HeapLimit;
 import io.stillpoint.format.item.BytesBuilder;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.FileFormat;
+import io.stillpoint.protocol.model.ImportFormat;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -15,6 +19,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +34,9 @@ public final class AmazonManifests {
 
   /** An empty file that precedes the data. Without manifests, it reveals an incomplete export. */
   public static final String STARTED = "_started";
+
+  /** Far more than the summary needs, or the line of one data file. */
+  private static final int MAX_RECORD_BYTES = 64 << 10;
 
   /** A data file with its item count and Base64 MD5. */
   record Listed(String key, long items, @Nullable String md5) {}
@@ -112,32 +120,10 @@ public final class AmazonManifests {
    */
   static List<Listed> read(BackupStore store, String folder) {
     try {
-      List<Listed> files = new ArrayList<>();
-      for (String line :
-          store
-              .get(folder + FILES)
-              .orElseThrow(
-                  () ->
-                      new IllegalArgumentException(
-                          FILES + " is missing, so the export or its copy is incomplete"))
-              .utf8()
-              .strip()
-              .lines()
-              .toList()) {
-        JsonFields file = JsonFields.parse(Bytes.utf8(line));
-        String key = file.text("dataFileS3Key");
-        files.add(
-            new Listed(
-                folder + "data/" + key.substring(key.lastIndexOf('/') + 1),
-                file.number("itemCount"),
-                file.text("md5Checksum")));
-      }
+      List<Listed> files = readFiles(store, folder);
       long listed = files.stream().mapToLong(Listed::items).sum();
       long expected =
-          store
-              .get(folder + SUMMARY)
-              .map(summary -> JsonFields.parse(summary).number("itemCount"))
-              .orElse(listed);
+          readSummary(store, folder).map(summary -> summary.number("itemCount")).orElse(listed);
       if (listed != expected) {
         throw new IllegalArgumentException(
             FILES + " lists " + listed + " of " + expected + " items");
@@ -147,5 +133,50 @@ public final class AmazonManifests {
       throw new BackupException(
           "The manifests in '" + folder + "' cannot be used: " + e.getMessage() + ".", e);
     }
+  }
+
+  private static List<Listed> readFiles(BackupStore store, String folder) {
+    HeapLimit limit = HeapLimit.forListing(folder + FILES);
+    List<Listed> files = new ArrayList<>();
+    InputStream raw =
+        store
+            .open(folder + FILES)
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        FILES + " is missing, so the export or its copy is incomplete"));
+    try (raw;
+        FileInput in = new FileInput(folder + FILES, raw, ImportFormat.Compression.NONE)) {
+      JsonSplitter lines = new JsonSplitter(in);
+      while (lines.peek() != JsonSplitter.END) {
+        in.beginRecord();
+        Bytes line = lines.value();
+        if (line.length() > MAX_RECORD_BYTES) {
+          throw new IllegalArgumentException("line " + lines.line() + " is too long");
+        }
+        JsonFields file = JsonFields.parse(line);
+        String key = file.text("dataFileS3Key");
+        files.add(
+            new Listed(
+                limit.admit(folder + "data/" + key.substring(key.lastIndexOf('/') + 1)),
+                file.number("itemCount"),
+                limit.admit(file.text("md5Checksum"))));
+      }
+      return files;
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(FILES + ": " + e.getMessage(), e);
+    } catch (IOException e) {
+      throw new BackupException("Cannot read " + folder + FILES + ": " + e.getMessage(), true, e);
+    }
+  }
+
+  /**
+   * Reads the summary of the export in a folder, or returns empty if it has none.
+   *
+   * @throws IllegalArgumentException if it is not a JSON object
+   * @throws BackupException if it is too large, or the store fails
+   */
+  public static Optional<JsonFields> readSummary(BackupStore store, String folder) {
+    return store.get(folder + SUMMARY, MAX_RECORD_BYTES).map(JsonFields::parse);
   }
 }

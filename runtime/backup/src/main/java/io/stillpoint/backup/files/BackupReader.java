@@ -66,8 +66,7 @@ public record BackupReader(BackupStore store, Manifest manifest) implements Item
   }
 
   private Bytes read(Manifest.DataFile file) {
-    Bytes content =
-        store.get(key(file), file.size() + 1).orElseThrow(() -> damaged(key(file), "is missing"));
+    Bytes content = store.get(key(file)).orElseThrow(() -> damaged(key(file), "is missing"));
     if (!Digests.sha256(content).equals(file.sha256())) {
       throw damaged(key(file), "does not match its checksum");
     }

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * RequestItems, of any length.
  */
 final class BatchParser implements ItemParser {
+  /** The total length of the names of a file's tables. */
+  private static final int MAX_NAME_CHARACTERS = 250_000;
+
   private final JsonSplitter json;
   private final String table;
   private final String partitionKey;
@@ -24,6 +27,7 @@ final class BatchParser implements ItemParser {
   /** The table whose array is open, if any. */
   private @Nullable String current;
 
+  private int nameCharacters;
   private int openObjects;
 
   /** Whether the innermost array or object has had no element yet. */
@@ -36,11 +40,12 @@ final class BatchParser implements ItemParser {
   }
 
   /** Returns the tables of a file, with the line where each first appears. */
-  static Map<String, Long> tablesOf(InputStream in) throws IOException {
+  static Map<String, Long> tablesOf(InputStream in, Runnable afterRequest) throws IOException {
     BatchParser parser = new BatchParser(in, "", "");
     try {
       while (parser.moveToRequest()) {
         parser.json.value();
+        afterRequest.run();
       }
       return parser.tables;
     } catch (IllegalArgumentException e) {
@@ -102,7 +107,12 @@ final class BatchParser implements ItemParser {
   private void openMember(String name) throws IOException {
     if (json.skip('[')) {
       current = name.replaceFirst("^arn:.*:table/", "");
-      tables.putIfAbsent(current, json.line());
+      if (tables.putIfAbsent(current, json.line()) == null) {
+        nameCharacters += current.length();
+      }
+      if (nameCharacters > MAX_NAME_CHARACTERS) {
+        throw new IllegalArgumentException("the tables are too many, or their names too long");
+      }
       atStart = true;
       return;
     }

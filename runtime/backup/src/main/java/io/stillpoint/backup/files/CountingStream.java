@@ -13,10 +13,6 @@ final class CountingStream extends InputStream {
     this.in = in;
   }
 
-  long count() {
-    return count;
-  }
-
   /**
    * Makes reads fail with an IllegalArgumentException once so many further bytes have been read.
    */

@@ -1,9 +1,7 @@
 package io.stillpoint.backup.files;
 
-import io.airlift.compress.zstd.ZstdInputStream;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.protocol.error.Throwables;
-import io.stillpoint.protocol.gzip.StrictGzipInputStream;
 import io.stillpoint.protocol.model.ImportFormat;
 import io.stillpoint.protocol.model.StoredItem;
 import java.io.EOFException;
@@ -31,7 +29,7 @@ abstract class FileItems implements ItemSource.Items {
   private final ImportFormat.Compression compression;
   private InputStream in;
   private @Nullable ItemParser parser;
-  private @Nullable CountingStream uncompressed;
+  private @Nullable FileInput uncompressed;
   private long count;
   private boolean abandoned;
 
@@ -67,11 +65,12 @@ abstract class FileItems implements ItemSource.Items {
     }
     Supplier<StoredItem> record = null;
     try {
-      if (parser == null) {
-        in = decompress(in, compression);
-        uncompressed = new CountingStream(in);
+      if (uncompressed == null || parser == null) {
+        uncompressed = new FileInput(key, in, compression);
+        in = uncompressed;
         parser = createParser(uncompressed);
       }
+      uncompressed.beginRecord();
       record = parser.next();
       if (record == null) {
         finish(count);
@@ -122,15 +121,6 @@ abstract class FileItems implements ItemSource.Items {
     return e instanceof EOFException
         ? "the file is truncated"
         : QUOTED_VALUE.matcher(Throwables.message(e)).replaceAll("(not shown)");
-  }
-
-  static InputStream decompress(InputStream in, ImportFormat.Compression compression)
-      throws IOException {
-    return switch (compression) {
-      case NONE -> in;
-      case GZIP -> new StrictGzipInputStream(in);
-      case ZSTD -> new ZstdInputStream(new ZstdFrameInputStream(in));
-    };
   }
 
   @Override

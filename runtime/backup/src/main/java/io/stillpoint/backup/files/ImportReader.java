@@ -16,9 +16,13 @@ import java.io.OutputStream;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.Base64;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads the files of an import, and validates each item as PutItem does. */
 public final class ImportReader implements ItemSource {
@@ -86,18 +90,29 @@ public final class ImportReader implements ItemSource {
   /** Finds the exports, complete or not, to which the objects belong. */
   private static List<String> findExports(
       BackupStore store, List<BackupStore.StoredObject> objects) {
-    return objects.stream()
-        .map(
-            object ->
-                object
-                    .key()
-                    .substring(0, object.key().lastIndexOf('/') + 1)
-                    .replaceFirst("(^|/)data/$", "$1"))
-        .distinct()
+    Set<String> keys =
+        objects.stream().map(BackupStore.StoredObject::key).collect(Collectors.toSet());
+    List<String> folders =
+        objects.stream()
+            .map(
+                object ->
+                    object
+                        .key()
+                        .substring(0, object.key().lastIndexOf('/') + 1)
+                        .replaceFirst("(^|/)data/$", "$1"))
+            .distinct()
+            .toList();
+    // Only the outermost folder can have files that were not chosen. Asking the store about each
+    // of many folders would take hours.
+    String outermost = Collections.min(folders, Comparator.comparingInt(String::length));
+    return folders.stream()
         .filter(
             folder ->
-                !store.list(folder + AmazonManifests.FILES).isEmpty()
-                    || !store.list(folder + AmazonManifests.STARTED).isEmpty())
+                Stream.of(folder + AmazonManifests.FILES, folder + AmazonManifests.STARTED)
+                    .anyMatch(
+                        key ->
+                            keys.contains(key)
+                                || (folder.equals(outermost) && !store.list(key).isEmpty())))
         .toList();
   }
 
@@ -118,11 +133,13 @@ public final class ImportReader implements ItemSource {
 
   @Override
   public String fingerprint() {
-    return Digests.sha256(
-        Bytes.utf8(
-            objects.stream()
-                .map(object -> object.key() + " " + object.size())
-                .collect(Collectors.joining("\n"))));
+    MessageDigest digest = Digests.create("SHA-256");
+    String separator = "";
+    for (BackupStore.StoredObject object : objects) {
+      digest.update(Bytes.utf8(separator + object.key() + " " + object.size()).array());
+      separator = "\n";
+    }
+    return Bytes.wrap(digest.digest()).hex();
   }
 
   @Override

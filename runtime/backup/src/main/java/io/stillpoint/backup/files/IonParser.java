@@ -25,10 +25,18 @@ import org.jspecify.annotations.Nullable;
 final class IonParser implements ItemParser {
   private static final int GZIP_FIRST_BYTE = 0x1f;
 
+  private static final int BINARY_FIRST_BYTE = 0xe0;
   private static final int MAX_SYMBOLS = 100_000;
+
+  /**
+   * The library loads a whole symbol table before {@link #checkSymbols} sees it, and each byte of a
+   * binary one can take 30 of heap. A binary item is hardly larger than its DynamoDB size.
+   */
+  private static final int MAX_BINARY_BYTES = 2 << 20;
 
   private final CountingStream input;
   private final IonReader reader;
+  private final int maxItemBytes;
   private long line;
 
   // The size of the symbol table, which a file can extend before each item.
@@ -38,15 +46,17 @@ final class IonParser implements ItemParser {
   IonParser(InputStream in) throws IOException {
     BufferedInputStream buffered = new BufferedInputStream(in);
     buffered.mark(1);
-    if (buffered.read() == GZIP_FIRST_BYTE) {
+    int first = buffered.read();
+    if (first == GZIP_FIRST_BYTE) {
       // The library would inflate it behind the limit on an item's length.
       throw new IllegalArgumentException("the file is compressed, but not declared as GZIP");
     }
     buffered.reset();
+    maxItemBytes = first == BINARY_FIRST_BYTE ? MAX_BINARY_BYTES : MAX_LINE_BYTES;
     input = new CountingStream(new DigitLimit(buffered));
     IonBufferConfiguration limits =
         IonBufferConfiguration.Builder.standard()
-            .withMaximumBufferSize(MAX_LINE_BYTES)
+            .withMaximumBufferSize(maxItemBytes)
             .onOversizedValue(IonParser::rejectLongValue)
             .onOversizedSymbolTable(IonParser::rejectLongValue)
             .build();
@@ -60,7 +70,7 @@ final class IonParser implements ItemParser {
   @Override
   public @Nullable Supplier<StoredItem> next() {
     line++;
-    input.limitItemTo(MAX_LINE_BYTES);
+    input.limitItemTo(maxItemBytes);
     try {
       return reader.next() == null ? null : readItem();
     } catch (IonException | StackOverflowError e) {

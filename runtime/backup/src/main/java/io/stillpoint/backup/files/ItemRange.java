@@ -41,7 +41,7 @@ public record ItemRange(SourceCursor cursor, KeySchema schema, Overlap overlap)
         && entries.size() < limit
         && bytes < TableData.PAGE_BYTES
         && !slow.hasPassed()) {
-      StoredItem item = cursor.next();
+      StoredItem item = cursor.next(slow::hasPassed);
       if (item != null) {
         EntryKey key = ItemEntry.key(schema, item.attributes());
         Entry entry = new Entry(key, writeId, item.entryValue(key));

@@ -17,11 +17,14 @@ public record JsonFile(JsonLayout layout, Map<String, Long> tables) {
   /** Reads all of a batch file, and the start of any other. The file may be compressed. */
   public static JsonFile inspect(Path file) throws IOException {
     try (InputStream raw = Files.newInputStream(file);
-        InputStream text =
-            FileItems.decompress(raw, LocalFiles.BY_NAME.compressionOf(file.toString()))) {
+        FileInput text =
+            new FileInput(
+                file.toString(), raw, LocalFiles.BY_NAME.compressionOf(file.toString()))) {
       BufferedInputStream in = new BufferedInputStream(Utf8Stream.of(text));
       JsonLayout layout = JsonLayout.of(in);
-      return new JsonFile(layout, layout == JsonLayout.BATCH ? BatchParser.tablesOf(in) : Map.of());
+      return new JsonFile(
+          layout,
+          layout == JsonLayout.BATCH ? BatchParser.tablesOf(in, text::beginRecord) : Map.of());
     } catch (MalformedInputException e) {
       throw new IOException("not valid Zstandard data", e);
     }

@@ -19,13 +19,6 @@ public enum JsonLayout {
   /** Any other JSON. */
   ITEMS;
 
-  /** Uses no thread local, which would keep a replaced bundle's class loader in memory. */
-  public static final JsonFactory PARSERS =
-      JsonFactory.builder()
-          .recyclerPool(JsonRecyclerPools.nonRecyclingPool())
-          .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
-          .build();
-
   // These match JSON Pointers (RFC 6901).
   private static final Pattern DEFINITION =
       Pattern.compile(
@@ -36,6 +29,17 @@ public enum JsonLayout {
   private static final int MAX_DEPTH = 4;
 
   /**
+   * Returns a factory for one file, because a factory keeps the names that it has parsed. It uses
+   * no thread local, which would keep a replaced bundle's class loader in memory.
+   */
+  public static JsonFactory parsers() {
+    return JsonFactory.builder()
+        .recyclerPool(JsonRecyclerPools.nonRecyclingPool())
+        .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+        .build();
+  }
+
+  /**
    * Looks at the start of UTF-8 text, and leaves the stream where it was.
    *
    * @throws JsonProcessingException if a syntax error comes before anything that tells the layout
@@ -44,7 +48,7 @@ public enum JsonLayout {
     in.mark(2 * ItemParser.MAX_LINE_BYTES);
     CountingStream limited = new CountingStream(in);
     limited.limitItemTo(ItemParser.MAX_LINE_BYTES);
-    try (JsonParser parser = PARSERS.createParser(limited)) {
+    try (JsonParser parser = parsers().createParser(limited)) {
       return ofFirstObject(parser);
     } catch (IllegalArgumentException e) {
       // Only the output of a scan is this long.

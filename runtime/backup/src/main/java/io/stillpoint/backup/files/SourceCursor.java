@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.model.StoredItem;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,6 +94,11 @@ public final class SourceCursor implements ItemSource.Items {
   /** Returns null at the end, and in place of input that an import skips. */
   @Override
   public @Nullable StoredItem next() {
+    return next(() -> false);
+  }
+
+  /** Also returns null between two parts if time is up, because any number of them can be empty. */
+  @Nullable StoredItem next(BooleanSupplier timeIsUp) {
     while (!isExhausted()) {
       StoredItem item;
       try {
@@ -113,6 +119,9 @@ public final class SourceCursor implements ItemSource.Items {
       close();
       parts++;
       offset = 0;
+      if (timeIsUp.getAsBoolean()) {
+        break;
+      }
     }
     return null;
   }

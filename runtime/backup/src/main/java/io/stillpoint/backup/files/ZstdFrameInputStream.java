@@ -1,5 +1,6 @@
 package io.stillpoint.backup.files;
 
+import io.stillpoint.backup.store.BackupException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,7 +11,7 @@ import java.nio.ByteOrder;
 /**
  * Passes on the compressed frames of a Zstandard file (RFC 8878, section 3.1), and fails unless the
  * file ends with a whole frame. The decompressor alone would ignore the first bytes of a truncated
- * frame, and reject skippable frames.
+ * frame, reject skippable frames, and allocate whatever window a frame declares.
  */
 final class ZstdFrameInputStream extends InputStream {
   private static final int MAGIC = 0xFD2FB528;
@@ -19,6 +20,7 @@ final class ZstdFrameInputStream extends InputStream {
   private static final int SINGLE_SEGMENT_FLAG = 0x20;
   private static final int CHECKSUM_FLAG = 0x04;
   private static final int BLOCK_HEADER_BYTES = 3;
+  private static final int SKIP_BYTES = 8 << 10;
 
   /** The type of a block that stores a single byte, which its size says how often to repeat. */
   private static final int RLE_BLOCK = 1;
@@ -29,6 +31,16 @@ final class ZstdFrameInputStream extends InputStream {
   /** The size of the field Frame_Content_Size, by the two highest bits of the descriptor. */
   private static final int[] CONTENT_SIZE_BYTES = {0, 2, 4, 8};
 
+  /**
+   * The window that RFC 8878, section 3.1.1.1.2, asks every decoder to support. The {@code zstd}
+   * command exceeds it only with {@code --long} or {@code --ultra}.
+   */
+  private static final int MAX_WINDOW_BYTES = 8 << 20;
+
+  /** The longest header of a single segment, including the magic number. */
+  private static final int MAX_HEADER_BYTES = 17;
+
+  private final String key;
   private final PushbackInputStream in;
   private boolean inFrame;
   private int checksumBytes;
@@ -36,8 +48,9 @@ final class ZstdFrameInputStream extends InputStream {
   /** The number of bytes before the next frame header or block header. */
   private int remaining;
 
-  ZstdFrameInputStream(InputStream file) {
-    in = new PushbackInputStream(file, Long.BYTES);
+  ZstdFrameInputStream(String key, InputStream file) {
+    this.key = key;
+    in = new PushbackInputStream(file, MAX_HEADER_BYTES);
   }
 
   @Override
@@ -71,10 +84,12 @@ final class ZstdFrameInputStream extends InputStream {
     int magic = header.getInt();
     if ((magic & SKIPPABLE_MASK) == SKIPPABLE_MAGIC) {
       // Read the content, because skipping can pass the end of a file without an error.
-      for (long left = Long.BYTES + Integer.toUnsignedLong(header.getInt()); left > 0; left--) {
-        if (in.read() < 0) {
+      for (long left = Long.BYTES + Integer.toUnsignedLong(header.getInt()); left > 0; ) {
+        int skipped = in.readNBytes((int) Math.min(left, SKIP_BYTES)).length;
+        if (skipped == 0) {
           throw new EOFException();
         }
+        left -= skipped;
       }
       return;
     }
@@ -89,8 +104,24 @@ final class ZstdFrameInputStream extends InputStream {
     // A single segment has no window size, so it always states the size of its content.
     int sizeBytes = singleSegment && sizeFlag == 0 ? 1 : CONTENT_SIZE_BYTES[sizeFlag];
     remaining = header.position() + windowBytes + dictionaryBytes + sizeBytes;
+    // The window of a single segment is its whole content.
+    long window =
+        singleSegment
+            ? peek(remaining).getLong(remaining - sizeBytes)
+            : windowOf(Byte.toUnsignedInt(header.get()));
+    if (window < 0 || window > MAX_WINDOW_BYTES) {
+      throw new BackupException(
+          "The file %s needs a Zstandard window of more than %d MiB. Compress it without --long and --ultra."
+              .formatted(key, MAX_WINDOW_BYTES >> 20));
+    }
     checksumBytes = (descriptor & CHECKSUM_FLAG) == 0 ? 0 : Integer.BYTES;
     inFrame = true;
+  }
+
+  /** Decodes a Window_Descriptor, which has five bits of exponent and three of mantissa. */
+  private static long windowOf(int descriptor) {
+    long base = 1L << (10 + (descriptor >> 3));
+    return base + base / 8 * (descriptor & 7);
   }
 
   private void startBlock() throws IOException {
@@ -111,7 +142,7 @@ final class ZstdFrameInputStream extends InputStream {
 
   /** Returns the next bytes, padded with zeros, without consuming them. */
   private ByteBuffer peek(int count) throws IOException {
-    byte[] bytes = new byte[Long.BYTES];
+    byte[] bytes = new byte[count + Long.BYTES];
     if (in.readNBytes(bytes, 0, count) < count) {
       throw new EOFException();
     }

@@ -1,13 +1,16 @@
 package io.stillpoint.backup.seed;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.files.AmazonManifests;
 import io.stillpoint.backup.files.JsonFile;
 import io.stillpoint.backup.files.JsonLayout;
+import io.stillpoint.backup.seed.definition.Budget;
 import io.stillpoint.backup.seed.definition.Definition;
 import io.stillpoint.backup.seed.definition.DefinitionReader;
 import io.stillpoint.backup.seed.definition.Parameters;
+import io.stillpoint.backup.seed.definition.Place;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.DirectoryStore;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
@@ -21,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -61,9 +65,20 @@ final class SeedFiles {
   /** The real paths of the folders being walked, which reveal a circular link. */
   private final Set<Path> openFolders = new HashSet<>();
 
+  private final Budget kept = new Budget();
+
+  /** The path whose visit began last. */
+  private Path current = Path.of("");
+
   SeedFiles(Parameters parameters, Consumer<String> notes) {
-    this.notes = notes;
-    reader = new DefinitionReader(parameters, notes);
+    this.notes = note -> notes.accept(keep(note));
+    reader = new DefinitionReader(parameters, this.notes);
+  }
+
+  /** Charges the text of something that outlasts the reading of its file, and returns it. */
+  private String keep(String text) {
+    kept.charge(new Place(current, 1), text.length(), "the seed is too large with this file");
+    return text;
   }
 
   List<Definition> definitions() {
@@ -80,6 +95,7 @@ final class SeedFiles {
 
   /** Visits a path within the named folders of the seed, innermost first. */
   private void visit(Path path, List<String> folders) {
+    current = path;
     try {
       if (!visited.add(path.normalize())) {
         return;
@@ -105,6 +121,8 @@ final class SeedFiles {
       throw new AdminException(path + ": the file is truncated.");
     } catch (IOException e) {
       throw new AdminException(path + ": " + e.getMessage() + ".");
+    } catch (BackupException e) {
+      throw new AdminException(path + ": " + e.getMessage());
     }
   }
 
@@ -124,7 +142,8 @@ final class SeedFiles {
   private void visitFolder(Path folder, List<String> folders) throws IOException {
     List<String> names;
     try (Stream<Path> entries = Files.list(folder)) {
-      names = entries.map(SeedFiles::nameOf).sorted().toList();
+      names =
+          entries.peek(entry -> keep(entry.toString())).map(SeedFiles::nameOf).sorted().toList();
     }
     if (names.isEmpty()) {
       skip(folder, "the folder is empty");
@@ -162,14 +181,11 @@ final class SeedFiles {
 
   private void visitExport(Path folder, List<String> folders) throws IOException {
     List<String> names = new ArrayList<>(folders);
-    Path file = folder.resolve(AmazonManifests.SUMMARY);
-    if (Files.exists(file)) {
-      Json.Obj summary = readSummary(file);
-      if (new Json.Str("INCREMENTAL_EXPORT").equals(summary.get("exportType"))) {
-        throw new AdminException(folder + " is an incremental export. A seed needs a full one.");
-      } else if (summary.get("tableArn") instanceof Json.Str arn) {
-        names.add(arn.value().substring(arn.value().lastIndexOf('/') + 1));
-      }
+    Json.Obj summary = readSummary(folder);
+    if (new Json.Str("INCREMENTAL_EXPORT").equals(summary.get("exportType"))) {
+      throw new AdminException(folder + " is an incremental export. A seed needs a full one.");
+    } else if (summary.get("tableArn") instanceof Json.Str arn) {
+      names.add(keep(arn.value().substring(arn.value().lastIndexOf('/') + 1)));
     }
     if (!Files.exists(folder.resolve(AmazonManifests.FILES))) {
       throw new AdminException(
@@ -178,11 +194,22 @@ final class SeedFiles {
     items.add(new Items(Kind.EXPORT, folder.toRealPath(), folder.toString(), names));
   }
 
-  private static Json.Obj readSummary(Path file) throws IOException {
+  /** Returns an empty object if the export has no summary. */
+  private static Json.Obj readSummary(Path folder) {
     try {
-      return JsonFields.parse(Bytes.wrap(Files.readAllBytes(file))).object();
+      return AmazonManifests.readSummary(new DirectoryStore(folder), "")
+          .map(JsonFields::object)
+          .orElse(new Json.Obj(Map.of()));
     } catch (IllegalArgumentException e) {
-      throw new AdminException(file + ": " + e.getMessage() + ".");
+      throw new AdminException(
+          folder.resolve(AmazonManifests.SUMMARY) + ": " + e.getMessage() + ".");
+    }
+  }
+
+  private void readDefinitions(Path file) throws IOException {
+    for (Definition table : reader.read(file)) {
+      keep(table.toString());
+      definitions.add(table);
     }
   }
 
@@ -190,7 +217,7 @@ final class SeedFiles {
     String name = nameOf(file);
     Matcher data = ITEMS.matcher(name);
     if (DEFINITIONS.matcher(name).matches()) {
-      definitions.addAll(reader.read(file));
+      readDefinitions(file);
     } else if (data.matches()) {
       Items byName =
           new Items(Kind.FILE, file.toRealPath(), file.toString(), prepend(data.group(1), folders));
@@ -214,9 +241,12 @@ final class SeedFiles {
               (table, line) ->
                   items.add(
                       new Items(
-                          Kind.BATCH, byName.path(), file + ", line " + line, List.of(table))));
+                          Kind.BATCH,
+                          byName.path(),
+                          keep(file + ", line " + line),
+                          List.of(keep(table)))));
     } else if (json.layout() == JsonLayout.DEFINITIONS && nameOf(file).matches("(?i).*\\.json")) {
-      definitions.addAll(reader.read(file));
+      readDefinitions(file);
     } else {
       items.add(byName);
     }

@@ -20,7 +20,10 @@ public interface BackupStore {
   /** Opens an object, or returns empty if it is absent. The caller closes the stream. */
   Optional<InputStream> open(String key);
 
-  /** Returns the objects whose keys start with a prefix, ordered by key. */
+  /**
+   * Returns the objects whose keys start with a prefix, ordered by key. Like {@link #folders}, it
+   * fails if the result exceeds {@link HeapLimit#forListing}.
+   */
   List<StoredObject> list(String prefix);
 
   /**
@@ -31,9 +34,13 @@ public interface BackupStore {
 
   /** Returns the sorted prefixes that are {@code depth} levels below a folder. */
   default List<String> folders(String folder, int depth) {
+    HeapLimit limit = HeapLimit.forListing(folder);
     return depth == 0
         ? List.of(folder)
-        : folders(folder).stream().flatMap(child -> folders(child, depth - 1).stream()).toList();
+        : folders(folder).stream()
+            .flatMap(child -> folders(child, depth - 1).stream())
+            .map(limit::admit)
+            .toList();
   }
 
   /** Deletes an object if it exists. */
@@ -45,20 +52,28 @@ public interface BackupStore {
    */
   default void deletePartial(String folder) {}
 
-  /** Reads a whole object, or returns empty if it is absent. */
+  /**
+   * Reads a whole object, or returns empty if it is absent. Fails if it exceeds a sixteenth of the
+   * heap.
+   */
   default Optional<Bytes> get(String key) {
-    return get(key, Integer.MAX_VALUE);
+    return get(key, HeapLimit.FILE_BYTES);
   }
 
-  /**
-   * Reads at most {@code maxBytes} from the start of an object, or returns empty if it is absent.
-   */
+  /** Like {@link #get(String)}, but also fails if the object has more than {@code maxBytes}. */
   default Optional<Bytes> get(String key, int maxBytes) {
     return open(key)
         .map(
             in -> {
               try (in) {
-                return Bytes.wrap(in.readNBytes(maxBytes));
+                byte[] content = in.readNBytes(Math.min(maxBytes, HeapLimit.FILE_BYTES));
+                if (in.read() < 0) {
+                  return Bytes.wrap(content);
+                }
+                throw maxBytes < HeapLimit.FILE_BYTES
+                    ? new BackupException(
+                        "The file " + key + " is too large: it has over " + maxBytes + " bytes.")
+                    : HeapLimit.exceededBy("The file " + key);
               } catch (IOException e) {
                 throw new BackupException("Cannot read " + key + ": " + e.getMessage(), true, e);
               }

@@ -105,20 +105,23 @@ public final class DirectoryStore implements BackupStore {
   @Override
   public List<StoredObject> list(String prefix) {
     List<StoredObject> objects = new ArrayList<>();
-    for (Path path :
-        children(BackupStore.requireInside(prefix).substring(0, prefix.lastIndexOf('/') + 1))) {
-      if (!key(path).startsWith(prefix) || isPartial(path)) {
+    collect(BackupStore.requireInside(prefix), objects, HeapLimit.forListing(prefix));
+    objects.sort(Comparator.comparing(StoredObject::key));
+    return objects;
+  }
+
+  private void collect(String prefix, List<StoredObject> objects, HeapLimit limit) {
+    for (Path path : children(prefix, limit)) {
+      if (isPartial(path)) {
         continue;
       }
       if (isFolder(path)) {
-        objects.addAll(list(key(path) + "/"));
+        collect(key(path) + "/", objects, limit);
       } else if (Files.isRegularFile(path) || Files.isSymbolicLink(path)) {
         // A link is listed so that reading it fails. Omitting it would shorten an import silently.
         objects.add(new StoredObject(key(path), path.toFile().length()));
       }
     }
-    objects.sort(Comparator.comparing(StoredObject::key));
-    return objects;
   }
 
   @Override
@@ -156,8 +159,17 @@ public final class DirectoryStore implements BackupStore {
   }
 
   private List<Path> children(String folder) {
+    return children(folder, HeapLimit.forListing(folder));
+  }
+
+  /** Returns the entries of a prefix's innermost folder whose keys start with the prefix. */
+  private List<Path> children(String prefix, HeapLimit limit) {
+    String folder = prefix.substring(0, prefix.lastIndexOf('/') + 1);
     try (Stream<Path> paths = Files.list(resolve(folder))) {
-      return paths.toList();
+      return paths
+          .filter(path -> key(path).startsWith(prefix))
+          .peek(path -> limit.admit(key(path)))
+          .toList();
     } catch (NoSuchFileException e) {
       return List.of();
     } catch (IOException | UncheckedIOException e) {

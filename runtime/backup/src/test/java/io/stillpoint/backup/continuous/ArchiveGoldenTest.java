@@ -110,6 +110,6 @@ class ArchiveGoldenTest {
             new ItemVersion(
                 1, digest, Bytes.utf8("{\"k\":{\"N\":\"7\"},\"v\":{\"S\":\"x\"}}"), Bytes.EMPTY),
             new ItemVersion(2, digest, Bytes.EMPTY, Bytes.utf8("{\"k\":{\"N\":\"7\"}}"))),
-        ItemVersion.decompress(Golden.read("archive-file.gz"), 2));
+        ItemVersion.decompress("archive-file.gz", Golden.read("archive-file.gz"), 2));
   }
 }

@@ -1,5 +1,6 @@
 package io.stillpoint.backup.continuous;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupStore;
 
 /** Looks into archives for the tests of other packages. */
@@ -26,5 +27,12 @@ public final class TestArchives {
               last.branchedAt())
           .publish(store);
     }
+  }
+
+  /** Stores any content as an archive's file with a valid checksum, and counts its versions. */
+  public static int readForged(BackupStore store, Bytes content, int count) {
+    String id = content.sha256().concat(Bytes.utf8("0-" + count + "-")).sha256().slice(0, 16).hex();
+    store.put("log/0-" + count + "--" + id + ".gz", content);
+    return new ArchiveFile("log/", 0, count, "", id).read(store).size();
   }
 }

@@ -19,6 +19,8 @@ public final class StrictGzipInputStream extends GZIPInputStream {
   /** The file offset at which the inflater's input ends. */
   private long bufferEnd;
 
+  private boolean reading;
+
   public StrictGzipInputStream(InputStream compressed) throws IOException {
     super(new CountingInput(compressed), BUFFER_BYTES);
     input = (CountingInput) in;
@@ -32,7 +34,19 @@ public final class StrictGzipInputStream extends GZIPInputStream {
 
   @Override
   public int read(byte[] buffer, int offset, int length) throws IOException {
-    int count = super.read(buffer, offset, length);
+    if (reading) {
+      // JDK 17 calls this method again for the next member, so many empty ones overflow the stack.
+      return 0;
+    }
+    int count;
+    reading = true;
+    try {
+      do {
+        count = super.read(buffer, offset, length);
+      } while (count == 0 && length > 0);
+    } finally {
+      reading = false;
+    }
     if (count < 0 && hasBytesAfterLastMember()) {
       throw new ZipException("the rest of the file is not valid gzip data");
     }

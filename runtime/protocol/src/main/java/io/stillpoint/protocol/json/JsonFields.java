@@ -22,14 +22,20 @@ public record JsonFields(Json.Obj object) {
   /** Above the 42 MB that the values of a legal item can be charged. */
   private static final long MAX_ITEM_TREE_BYTES = 48L << 20;
 
-  /** Parses a document whose size the caller has limited. */
+  private static final String MORE_THAN_AN_ITEM = "more values than an item can have";
+
+  /**
+   * Parses a document whose size the caller has limited. A tree can take 35 times as much as its
+   * text, so this rejects one that would take over a quarter of the heap, and more than an item.
+   */
   public static JsonFields parse(Bytes json) {
-    return parse(json, Long.MAX_VALUE, null);
+    long maxTreeBytes = Math.max(MAX_ITEM_TREE_BYTES, Runtime.getRuntime().maxMemory() / 4);
+    return parse(json, maxTreeBytes, "more values than fit into this server's heap", null);
   }
 
   /** Parses a document from outside, and rejects it if it has more values than one item can. */
   public static JsonFields parseItem(Bytes json) {
-    return parse(json, JsonReader.textBytes(json) + MAX_ITEM_TREE_BYTES, null);
+    return parse(json, MAX_ITEM_TREE_BYTES, MORE_THAN_AN_ITEM, null);
   }
 
   /**
@@ -41,16 +47,16 @@ public record JsonFields(Json.Obj object) {
    */
   public static JsonFields parseItems(Bytes json, Pattern pointers, Consumer<Json.Obj> onItem) {
     return parse(
-        json,
-        JsonReader.textBytes(json) + MAX_ITEM_TREE_BYTES,
-        new JsonReader.Parts(pointers, onItem));
+        json, MAX_ITEM_TREE_BYTES, MORE_THAN_AN_ITEM, new JsonReader.Parts(pointers, onItem));
   }
 
-  private static JsonFields parse(Bytes json, long maxBytes, JsonReader.@Nullable Parts parts) {
+  private static JsonFields parse(
+      Bytes json, long maxTreeBytes, String tooLarge, JsonReader.@Nullable Parts parts) {
+    long maxBytes = JsonReader.textBytes(json) + maxTreeBytes;
     try (MemoryBudget.Reservation memory = MemoryBudget.forRequests(maxBytes).newReservation()) {
       return new JsonFields(JsonReader.parse(json, memory, parts));
     } catch (MemoryBudget.TooLargeException e) {
-      throw new IllegalArgumentException("more values than an item can have", e);
+      throw new IllegalArgumentException(tooLarge, e);
     } catch (ServiceException e) {
       throw new IllegalArgumentException(
           Throwables.message(e).isEmpty() ? MALFORMED : e.getMessage(), e);

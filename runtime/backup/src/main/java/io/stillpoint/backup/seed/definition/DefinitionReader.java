@@ -26,11 +26,13 @@ public record DefinitionReader(Parameters parameters, Consumer<String> notes) {
     boolean json =
         name.matches("(?i).*\\.json")
             || (!name.matches("(?i).*\\.ya?ml") && text.stripLeading().startsWith("{"));
-    List<Node> documents = json ? JsonNodes.parse(file, text) : YamlNodes.parse(file, text);
+    Budget budget = new Budget();
+    List<Node> documents =
+        json ? JsonNodes.parse(file, text, budget) : YamlNodes.parse(file, text, budget);
     if (documents.isEmpty()) {
       notes.accept(new Place(file, 1).skipped("the file", "it is empty"));
     }
-    return documents.stream().flatMap(document -> tables(name, document).stream()).toList();
+    return documents.stream().flatMap(document -> tables(name, document, budget).stream()).toList();
   }
 
   private static String readText(Path file) throws IOException {
@@ -44,15 +46,15 @@ public record DefinitionReader(Parameters parameters, Consumer<String> notes) {
     }
   }
 
-  private List<Definition> tables(String fileName, Node document) {
+  private List<Definition> tables(String fileName, Node document, Budget budget) {
     String id = fileName.replaceFirst("(\\.table)?\\.\\w+$", "");
     if (document.has("Type") && document.has("Properties")) {
       // One resource, copied out of its template.
       Node empty = new Node.Absent(document.place());
-      return tables(fileName, empty.with("Resources", empty.with(id, document)));
+      return tables(fileName, empty.with("Resources", empty.with(id, document)), budget);
     } else if (document.has("Resources")) {
       parameters.declare(document.get("Parameters").members().keySet());
-      List<Definition> tables = new Template(document, parameters, notes).tables();
+      List<Definition> tables = new Template(document, parameters, notes, budget).tables();
       if (tables.isEmpty()) {
         notes.accept(document.place().skipped("the template", "it creates no table"));
       }

@@ -1,5 +1,7 @@
 package io.stillpoint.backup.seed.definition;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +31,8 @@ record GlobalTable(String region, Consumer<String> notes) {
                     indexes.map(
                         index ->
                             withCapacity(
-                                index.withAll(overrides.getOrDefault(nameOf(index), index)))));
-    table.get(INDEXES).elements().forEach(index -> overrides.remove(nameOf(index)));
+                                index.withAll(
+                                    requireNonNullElse(overrides.remove(nameOf(index)), index)))));
     if (!overrides.isEmpty()) {
       throw replica.get(INDEXES).error("only the replica has the indexes " + overrides.keySet());
     }

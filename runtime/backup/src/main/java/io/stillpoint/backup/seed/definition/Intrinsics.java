@@ -20,20 +20,37 @@ final class Intrinsics {
   /** Far more than any property of a table can hold. */
   private static final int MAX_TEXT_LENGTH = 10_000;
 
+  private static final String TOO_MANY = "the functions are circular, or expand too far";
+
   private final Node template;
   private final Parameters parameters;
+  private final Budget budget;
   private int depth;
-  private int values;
 
-  Intrinsics(Node template, Parameters parameters) {
+  Intrinsics(Node template, Parameters parameters, Budget budget) {
+    this.budget = budget;
     this.template = template;
     this.parameters = parameters;
   }
 
-  /** Replaces each function in a value with its result, or with {@link Node.Unresolved}. */
+  /**
+   * Replaces each function in a value with its result, or with {@link Node.Unresolved}.
+   *
+   * @throws DefinitionException if the budget is used up
+   */
   Node evaluate(Node node) {
-    if (depth == Node.MAX_DEPTH || ++values > Node.MAX_VALUES) {
-      return new Node.Unresolved(node.place(), "the functions are circular, or too many");
+    Node value = resolve(node);
+    String text =
+        value instanceof Node.Unresolved unresolved
+            ? unresolved.reason()
+            : value instanceof Node.Text ? value.text() : "";
+    budget.charge(node.place(), text.length(), TOO_MANY);
+    return value;
+  }
+
+  private Node resolve(Node node) {
+    if (depth == Node.MAX_DEPTH) {
+      return new Node.Unresolved(node.place(), TOO_MANY);
     }
     depth++;
     try {
@@ -195,9 +212,10 @@ final class Intrinsics {
   }
 
   private Node split(Node text, String separator) {
+    requireShort(text.text().length(), text);
     List<Node> parts =
         Stream.of(text.text().split(separator, -1)).map(part -> result(text, part)).toList();
-    values += parts.size();
+    parts.forEach(part -> budget.charge(part.place(), 0, TOO_MANY));
     return new Node.Sequence(text.place(), parts);
   }
 

@@ -18,9 +18,6 @@ sealed interface Node {
   /** The deepest nesting of a file, and of the functions in it. */
   int MAX_DEPTH = 100;
 
-  /** The most values that a file's aliases, or its functions, may expand to. */
-  int MAX_VALUES = 500_000;
-
   /** Returns where the value begins or, if it is a member, where its name is. */
   Place place();
 

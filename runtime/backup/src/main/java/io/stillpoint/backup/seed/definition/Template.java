@@ -16,11 +16,11 @@ final class Template {
   private final Consumer<String> notes;
   private final Intrinsics intrinsics;
 
-  Template(Node root, Parameters parameters, Consumer<String> notes) {
+  Template(Node root, Parameters parameters, Consumer<String> notes, Budget budget) {
     this.root = root;
     region = parameters.region();
     this.notes = notes;
-    intrinsics = new Intrinsics(root, parameters);
+    intrinsics = new Intrinsics(root, parameters, budget);
   }
 
   static boolean isTable(Node resource) {

@@ -10,11 +10,15 @@ import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.CollectionStartEvent;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.Parser;
 import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.resolver.Resolver;
@@ -24,23 +28,27 @@ import org.yaml.snakeyaml.resolver.Resolver;
  * library only composes a tree, so no tag can make it construct an object.
  */
 final class YamlNodes {
-  private final Path file;
-  private int values;
+  private static final String TOO_MANY = "the aliases are circular, or expand to too many values";
 
-  private YamlNodes(Path file) {
+  private final Path file;
+  private final Budget budget;
+
+  private YamlNodes(Path file, Budget budget) {
     this.file = file;
+    this.budget = budget;
   }
 
   /** Returns the documents of a file. */
-  static List<Node> parse(Path file, String text) {
+  static List<Node> parse(Path file, String text, Budget budget) {
     LoaderOptions options = new LoaderOptions();
     options.setNestingDepthLimit(Node.MAX_DEPTH);
     // What matters is how far the aliases expand, which convert() limits.
-    options.setMaxAliasesForCollections(Node.MAX_VALUES);
-    YamlNodes reader = new YamlNodes(file);
+    options.setMaxAliasesForCollections(Integer.MAX_VALUE);
+    YamlNodes reader = new YamlNodes(file, budget);
     StreamReader input = new StreamReader(text);
     try {
-      Composer composer = new Composer(new ParserImpl(input, options), new Resolver(), options);
+      Composer composer =
+          new Composer(reader.chargingParser(input, options), new Resolver(), options);
       List<Node> documents = new ArrayList<>();
       while (composer.checkNode()) {
         var root = composer.getNode();
@@ -56,15 +64,37 @@ final class YamlNodes {
     }
   }
 
+  /** The library composes a whole document before {@link #convert} sees any of it. */
+  private Parser chargingParser(StreamReader input, LoaderOptions options) {
+    return new ParserImpl(input, options) {
+      @Override
+      public Event getEvent() {
+        Event event = super.getEvent();
+        // A %TAG directive can give every tag a long prefix.
+        String tag =
+            event instanceof ScalarEvent scalar
+                ? scalar.getTag()
+                : event instanceof CollectionStartEvent start ? start.getTag() : null;
+        budget.charge(
+            place(event.getStartMark()),
+            tag == null ? 0 : tag.length(),
+            "the file has too many values");
+        return event;
+      }
+    };
+  }
+
   private Place place(Mark mark) {
     return new Place(file, mark.getLine() + 1);
   }
 
   private Node convert(org.yaml.snakeyaml.nodes.Node yaml, Place place, int depth) {
-    if (depth > Node.MAX_DEPTH || ++values > Node.MAX_VALUES) {
-      throw new DefinitionException(
-          place, "the aliases are circular, or expand to too many values");
+    if (depth > Node.MAX_DEPTH) {
+      throw new DefinitionException(place, TOO_MANY);
     }
+    String tag = yaml.getTag().getValue();
+    String text = yaml instanceof ScalarNode scalar ? scalar.getValue() : "";
+    budget.charge(place, text.length() + (tag.startsWith("!") ? tag.length() : 0), TOO_MANY);
     Node value;
     if (yaml instanceof MappingNode mapping) {
       value = new Node.Mapping(place, members(mapping, depth + 1));
@@ -78,9 +108,8 @@ final class YamlNodes {
     } else if (yaml.getTag().equals(Tag.NULL)) {
       value = new Node.Absent(place);
     } else {
-      value = new Node.Text(place, ((ScalarNode) yaml).getValue());
+      value = new Node.Text(place, text);
     }
-    String tag = yaml.getTag().getValue();
     if (!tag.startsWith("!")) {
       return value;
     }
