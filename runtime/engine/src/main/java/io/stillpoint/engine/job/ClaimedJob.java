@@ -22,6 +22,8 @@ import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.audit.Actor;
 import io.stillpoint.server.audit.AuditEvent;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -130,6 +132,18 @@ final class ClaimedJob implements Runnable {
     public void confirm() {
       // Only the token decides. The read saves a write in the usual case.
       abortUnless(() -> isUnchallenged() || storeProgress() == ClaimStatus.HELD);
+    }
+
+    @Override
+    public int beginRiskyWork() {
+      List<String> earlier = progress.counts().silentOwners();
+      // A runner that claims its own job again has not died: it had lost the metadata store.
+      List<String> owners =
+          new ArrayList<>(earlier.contains(token().owner()) ? List.of() : earlier);
+      owners.add(token().owner());
+      progress = progress.withSilentOwners(owners);
+      abortUnless(() -> storeProgress() == ClaimStatus.HELD);
+      return owners.size() - 1;
     }
 
     private boolean isUnchallenged() {
@@ -390,6 +404,8 @@ final class ClaimedJob implements Runnable {
    * not be called during a run.
    */
   void suspend() {
+    saved &= progress.counts().silentOwners().isEmpty();
+    progress = progress.withSilentOwners(List.of());
     try {
       if (!saved && save() == null) {
         return;
@@ -468,6 +484,7 @@ final class ClaimedJob implements Runnable {
 
   /** Saves the failure and returns the job to the queue. Returns null, as no run follows. */
   private @Nullable Duration releaseForRetry() {
+    progress = progress.withSilentOwners(List.of());
     boolean stillOwned = save() != null;
     if (stillOwned) {
       Duration delay = declined ? JobRunner.POLL_INTERVAL : runner.retryDelay(id());
