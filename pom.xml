@@ -110,7 +110,6 @@
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <!-- 10.26.5 to 10.28.1 have CVE-2026-22028. See docs/decisions/dependencies.md. -->
-    <preact.version>10.26.4</preact.version>
     <uplot.version>1.6.30</uplot.version>
     <selenium.version>4.53.0</selenium.version>
     <caffeine.version>3.3.1</caffeine.version>
@@ -478,11 +477,6 @@
             <artifactId>prometheus-metrics-tracer-initializer</artifactId>
           </exclusion>
         </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>org.webjars.npm</groupId>
-        <artifactId>preact</artifactId>
-        <version>${preact.version}</version>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>

@@ -15,9 +15,6 @@ updates:
     ignore:
       # Later versions do not run on JDK 17.
       - dependency-name: com.google.errorprone:error_prone_core
-      # CVE-2026-22028
-      - dependency-name: org.webjars.npm:preact
-        versions: ["[10.26.5,10.28.2)"]
   - package-ecosystem: npm
     directories: [/itests/scripts, /sdk/npm/test, /examples/lambda, /examples/tenants, /examples/vitest]
     schedule: {interval: monthly}
@@ -28,7 +25,6 @@ updates:
       # These follow the versions in pom.xml.
       - dependency-name: "@codemirror/*"
       - dependency-name: "@lezer/*"
-      - dependency-name: preact
       - dependency-name: uplot
   - package-ecosystem: pip
     directory: /examples/pytest

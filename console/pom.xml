@@ -70,10 +70,6 @@
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>
-      <artifactId>preact</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
       <artifactId>uplot</artifactId>
     </dependency>
     <!-- bnd.bnd copies one script from each of these, and from each of their dependencies. -->

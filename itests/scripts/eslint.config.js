@@ -6,6 +6,7 @@ import globals from 'globals';
 const PARSES_HTML = '/^(innerHTML|outerHTML|insertAdjacentHTML|dangerouslySetInnerHTML)$/';
 
 export default [
+  { ignores: ['console/**/npm.*.js'] },
   js.configs.recommended,
   {
     rules: {

@@ -147,7 +147,7 @@ export async function signOut() {
   await read('session');
 }
 
-/** @type {?import('./webjars/preact/preact.module.js').VNode} The open dialog. */
+/** @type {?import('preact').VNode} The open dialog. */
 export let dialog = null;
 
 export function showDialog(node) {

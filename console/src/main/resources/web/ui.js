@@ -1,10 +1,10 @@
 // The building blocks of the pages. All text goes through Preact, which never parses it as HTML.
 
-import { Component, h, isValidElement } from './webjars/preact/preact.module.js';
+import { Component, h, isValidElement } from 'preact';
 import * as format from './format.js';
 import { resources, use } from './store.js';
 
-export { Component, h, render } from './webjars/preact/preact.module.js';
+export { Component, h, render } from 'preact';
 
 /** @typedef {'good' | 'busy' | 'warn' | 'bad' | 'plain'} Tone */
 

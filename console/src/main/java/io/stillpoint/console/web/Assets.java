@@ -39,8 +39,8 @@ final class Assets {
   }
 
   /**
-   * Points imports of npm packages at the files that {@code bnd.bnd} copies. An import map would do
-   * the same, but is an inline script, which the content security policy forbids.
+   * Points imports of npm packages at their copies, most of which {@code bnd.bnd} makes. An import
+   * map would do the same, but is an inline script, which the content security policy forbids.
    */
   private static String resolveImports(String text) {
     return PACKAGE_IMPORT

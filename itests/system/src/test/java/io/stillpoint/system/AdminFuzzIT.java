@@ -43,7 +43,7 @@ class AdminFuzzIT {
       List.of("Accept", "Origin", "Content-Type", "X-Forwarded-For", "X-Stillpoint-Upload");
   private static final List<String> ROUTES =
       Stream.of(
-              routes("/", "index.html webjars/preact/ health/live health/ready metrics"),
+              routes("/", "index.html webjars/uplot/ health/live health/ready metrics"),
               routes(
                   "/api/",
                   "session sign-in sign-out shell requests backends tables swaps jobs poller"),

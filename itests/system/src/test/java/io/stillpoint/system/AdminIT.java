@@ -250,7 +250,7 @@ class AdminIT {
 
   @Test
   void servesLibrariesFromWebJars() {
-    assertEquals(200, admin.get("/webjars/preact/preact.module.js").statusCode());
+    assertEquals(200, admin.get("/npm.preact.js").statusCode());
     assertEquals(200, admin.get("/webjars/uplot/uPlot.esm.js").statusCode());
     assertContains(admin.get("/npm.codemirror-view.js").body(), "from './npm.style-mod.js';");
   }

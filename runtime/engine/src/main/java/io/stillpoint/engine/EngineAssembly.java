@@ -45,6 +45,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Wires the executors, operations and dispatcher together. Does not depend on OSGi. */
@@ -81,7 +82,7 @@ public final class EngineAssembly implements AutoCloseable {
       Duration timeout,
       InstantSource clock,
       MemoryBudget requestBudget,
-      MemoryBudget responseBudget) {
+      Function<String, MemoryBudget> responseBudgets) {
 
     TableAccess access = new TableAccess(backends, tables, workers);
     tokenSweeper = new TokenSweeper(access, backends.batchSizers(), clock);
@@ -132,7 +133,7 @@ public final class EngineAssembly implements AutoCloseable {
             home,
             timeout,
             requestBudget,
-            responseBudget);
+            responseBudgets);
   }
 
   OperationRegistry operations() {

@@ -142,7 +142,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
             TIMEOUT,
             backends.clock(),
             requestBudget,
-            MemoryBudget.forResponses());
+            MemoryBudget.forResponsesByAccount());
     explainer = new RequestExplainer(engine.operations(), authorizer, requestBudget);
     // Three of the tasks can wait for a database, so each of those needs a thread.
     scheduler = new Scheduler(backends.clock(), "request-upkeep", 4);

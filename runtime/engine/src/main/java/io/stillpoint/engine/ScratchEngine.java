@@ -95,7 +95,7 @@ final class ScratchEngine implements WarmUp {
             EngineService.TIMEOUT,
             clock,
             MemoryBudget.forRequests(),
-            MemoryBudget.forResponses());
+            MemoryBudget.forResponsesByAccount());
   }
 
   @Override

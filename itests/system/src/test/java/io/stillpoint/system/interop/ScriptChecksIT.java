@@ -1,6 +1,10 @@
 package io.stillpoint.system.interop;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +28,13 @@ class ScriptChecksIT {
   @Test
   void passLinter() throws Exception {
     run("npm", "run", "lint");
+  }
+
+  @Test
+  void copyOfPreactIsThePinnedVersion() throws Exception {
+    Path copy = TOOLS.toPath().resolve("../../console/src/main/resources/web/npm.preact.js");
+    Path published = TOOLS.toPath().resolve("node_modules/preact/dist/preact.module.js");
+    assertEquals(-1, Files.mismatch(published, copy), "Copy " + published + " to " + copy);
   }
 
   private static void run(String... command) throws Exception {

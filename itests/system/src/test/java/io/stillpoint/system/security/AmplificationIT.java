@@ -164,15 +164,25 @@ class AmplificationIT {
     return Stream.of(
         new Amplifier(Shape.EMPTY_MAPS, Term.APPEND, Carrier.SINGLE, PLAIN),
         new Amplifier(Shape.HUGE_NUMBERS, Term.ASSIGN_SMALL, Carrier.SINGLE, INDEXED),
-        new Amplifier(Shape.NESTED_LISTS, Term.SELECT_ELEMENT, Carrier.SINGLE, PLAIN),
-        new Amplifier(Shape.NUMBERS, Term.CONTAINS, Carrier.SCAN, PLAIN));
+        new Amplifier(Shape.NESTED_LISTS, Term.SELECT_ELEMENT, Carrier.SINGLE, PLAIN));
   }
 
   @ParameterizedTest
   @MethodSource("floods")
   void survivesFloodOf(Amplifier request) throws Exception {
-    load(request, request.carrier() == Carrier.SCAN ? Amplifier.ITEMS : CLIENTS);
+    load(request, CLIENTS);
     flood(CLIENTS, request.operation(), request::body);
+  }
+
+  /** Each scan holds its page until it times out, and there are more than the budget covers. */
+  @Test
+  void survivesFloodOfSlowFilters() throws Exception {
+    Amplifier request = new Amplifier(Shape.NUMBERS, Term.CONTAINS, Carrier.SCAN, PLAIN);
+    load(request, Amplifier.ITEMS);
+    Duration elapsed = flood(6 * CLIENTS, request.operation(), request::body);
+    if (Boolean.getBoolean("stillpoint.speed")) {
+      assertTrue(elapsed.compareTo(MAX_WORK) <= 0, elapsed::toString);
+    }
   }
 
   /** Each expression differs, so that a cache of syntax trees fills up. */
@@ -215,8 +225,8 @@ class AmplificationIT {
     assertTrue(
         allocated <= BASE_ALLOCATION + ALLOCATION_PER_BYTE * input * request.passes(), report);
     assertTrue(busiest <= MAX_WORK.toNanos(), report);
-    // Of the values that a test sends, only huge numbers are longer in a response.
-    assertTrue(response.length() <= 10 * input, report);
+    // No error may quote a long name hundreds of times.
+    assertTrue(response.length() <= input, report);
     return response;
   }
 
@@ -244,7 +254,8 @@ class AmplificationIT {
     return (long) items * request.put(0).length();
   }
 
-  private static void flood(int clients, String operation, IntFunction<String> body)
+  /** Sends requests at once, and returns the time until the last response. */
+  private static Duration flood(int clients, String operation, IntFunction<String> body)
       throws Exception {
     List<Callable<String>> calls =
         IntStream.range(0, clients)
@@ -255,7 +266,7 @@ class AmplificationIT {
     for (Future<String> response : THREADS.invokeAll(calls)) {
       System.out.printf("%s: %.150s%n", operation, response.get());
     }
-    System.out.printf("The flood ended after %d ms%n", (System.nanoTime() - start) / 1_000_000);
+    return Duration.ofNanos(System.nanoTime() - start);
   }
 
   private static void useTable(AwsCredentialsIdentity key) {

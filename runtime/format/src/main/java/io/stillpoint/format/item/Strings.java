@@ -11,6 +11,9 @@ public final class Strings {
   /** The order of {@link #compare}. */
   public static final Comparator<String> UTF8_ORDER = Strings::compare;
 
+  /** The longest name of a key attribute (Developer Guide, "Quotas"). */
+  private static final int MAX_QUOTED_CHARACTERS = 255;
+
   private Strings() {}
 
   /** Compares two strings by their unsigned UTF-8 bytes without encoding them. */
@@ -46,6 +49,13 @@ public final class Strings {
       }
     }
     return bytes;
+  }
+
+  /** Shortens a name for an error message, which may have to quote it hundreds of times. */
+  public static String abbreviate(String name) {
+    return name.length() <= 2 * MAX_QUOTED_CHARACTERS
+        ? name
+        : name.substring(0, name.offsetByCodePoints(0, MAX_QUOTED_CHARACTERS)) + "...";
   }
 
   /** Returns whether all surrogates are paired, so that the string can be encoded as UTF-8. */

@@ -1,6 +1,7 @@
 package io.stillpoint.protocol.expression;
 
 import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.Strings;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ record DocumentPath(List<Element> elements) {
   record Attribute(String name) implements Element {
     @Override
     public String toString() {
-      return name;
+      return Strings.abbreviate(name);
     }
   }
 

@@ -51,10 +51,12 @@ public record StatementBinder(Map<String, AttributeValue> values) {
   private static String columnName(DocumentPath path) {
     StringBuilder name = new StringBuilder();
     for (DocumentPath.Element element : path.elements()) {
-      if (element instanceof DocumentPath.Attribute) {
+      if (element instanceof DocumentPath.Attribute attribute) {
         name.setLength(0);
+        name.append(attribute.name());
+      } else {
+        name.append(element);
       }
-      name.append(element);
     }
     return name.toString();
   }

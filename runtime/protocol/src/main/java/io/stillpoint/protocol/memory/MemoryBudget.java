@@ -4,9 +4,13 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the heap that in-flight requests or responses use in total, so that heavy load cannot
@@ -53,11 +57,16 @@ public final class MemoryBudget {
   /** Orders the waiters: the holder is the next to receive freed memory. */
   private final Semaphore queueHead = new Semaphore(1, true);
 
-  private final Object freed = new Object();
+  /** The budget of which this one is an account's share, or null. */
+  private final @Nullable MemoryBudget whole;
 
-  private MemoryBudget(String label, long capacity) {
+  private final Object freed;
+
+  private MemoryBudget(String label, long capacity, @Nullable MemoryBudget whole) {
     this.label = label;
     this.capacity = capacity;
+    this.whole = whole;
+    freed = whole == null ? new Object() : whole.freed;
   }
 
   /**
@@ -66,7 +75,7 @@ public final class MemoryBudget {
    * @param capacity in bytes
    */
   public static MemoryBudget forResponses(long capacity) {
-    return new MemoryBudget("Responses", capacity);
+    return new MemoryBudget("Responses", capacity, null);
   }
 
   /** Creates a response budget of one eighth of the maximum heap. */
@@ -75,12 +84,25 @@ public final class MemoryBudget {
   }
 
   /**
+   * Returns each account's response budget, of one eighth of the maximum heap. Together the
+   * accounts get only an eighth more than that. Every query needs a reservation, so those of one
+   * account must not be able to use all up.
+   */
+  public static Function<String, MemoryBudget> forResponsesByAccount() {
+    long share = Runtime.getRuntime().maxMemory() / RESPONSE_HEAP_DIVISOR;
+    MemoryBudget whole = forResponses(share + share / 8);
+    Map<String, MemoryBudget> shares = new ConcurrentHashMap<>();
+    return account ->
+        shares.computeIfAbsent(account, first -> new MemoryBudget(whole.label, share, whole));
+  }
+
+  /**
    * Creates a budget for requests, which count from parsing until their response is ready.
    *
    * @param capacity in bytes
    */
   public static MemoryBudget forRequests(long capacity) {
-    return new MemoryBudget("Requests", capacity);
+    return new MemoryBudget("Requests", capacity, null);
   }
 
   /** Creates a request budget of one quarter of the maximum heap. */
@@ -90,7 +112,8 @@ public final class MemoryBudget {
 
   /** Creates a budget of one quarter of the maximum heap for the stored items that writes read. */
   public static MemoryBudget forWrites() {
-    return new MemoryBudget("Writes", Runtime.getRuntime().maxMemory() / REQUEST_HEAP_DIVISOR);
+    return new MemoryBudget(
+        "Writes", Runtime.getRuntime().maxMemory() / REQUEST_HEAP_DIVISOR, null);
   }
 
   /** Returns an empty reservation for one request or response. */
@@ -104,15 +127,30 @@ public final class MemoryBudget {
   }
 
   private boolean tryAcquire(long bytes) {
+    return acquireBetween(bytes, bytes) == bytes;
+  }
+
+  /**
+   * Acquires as many free bytes as possible up to {@code max}, or none if fewer than {@code min}
+   * are free.
+   */
+  private long acquireBetween(long min, long max) {
     // Never overshoot and roll back: a concurrent request could be rejected in between.
     long current;
+    long granted;
     do {
       current = reserved.get();
-      if (current + bytes > capacity) {
-        return false;
+      granted = Math.min(max, capacity - current);
+      if (granted < min) {
+        return 0;
       }
-    } while (!reserved.compareAndSet(current, current + bytes));
-    return true;
+    } while (!reserved.compareAndSet(current, current + granted));
+    if (whole == null) {
+      return granted;
+    }
+    long confirmed = whole.acquireBetween(min, granted);
+    reserved.addAndGet(confirmed - granted);
+    return confirmed;
   }
 
   /**
@@ -151,6 +189,9 @@ public final class MemoryBudget {
   }
 
   private ServiceException exhaustedError() {
+    if (whole != null && whole.capacity - whole.reserved() < capacity - reserved()) {
+      return whole.exhaustedError();
+    }
     return new ServiceException(
         ErrorType.SERVICE_UNAVAILABLE,
         label
@@ -225,16 +266,7 @@ public final class MemoryBudget {
 
     /** Adds as many free bytes as possible, up to {@code max}, without waiting. */
     public void growUpTo(long max) {
-      long current;
-      long granted;
-      do {
-        current = reserved.get();
-        granted = Math.min(max, capacity - current);
-        if (granted <= 0) {
-          return;
-        }
-      } while (!reserved.compareAndSet(current, current + granted));
-      bytes += granted;
+      bytes += acquireBetween(1, max);
     }
 
     /**
@@ -354,6 +386,9 @@ public final class MemoryBudget {
     public void resize(long needed) {
       if (needed != bytes) {
         reserved.addAndGet(needed - bytes);
+        if (whole != null) {
+          whole.reserved.addAndGet(needed - bytes);
+        }
         bytes = needed;
         synchronized (freed) {
           freed.notifyAll();

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -90,7 +91,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
   private final AdmissionController admission;
   private final Duration timeout;
   private final MemoryBudget requestBudget;
-  private final MemoryBudget responseBudget;
+  private final Function<String, MemoryBudget> responseBudgets;
   private final Executor workers;
   private final WorkerPool admissionPool =
       WorkerPool.withQueue("stillpoint-admit", Runtime.getRuntime().availableProcessors());
@@ -105,6 +106,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
    *
    * @param home supplies the name of the home instance
    * @param timeout the time allowed for a call, from its admission
+   * @param responseBudgets returns an account's budget for responses
    */
   public Dispatcher(
       Authenticator authenticator,
@@ -118,7 +120,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       Supplier<String> home,
       Duration timeout,
       MemoryBudget requestBudget,
-      MemoryBudget responseBudget) {
+      Function<String, MemoryBudget> responseBudgets) {
     this.authenticator = authenticator;
     this.authorizer = authorizer;
     this.listener = listener;
@@ -130,7 +132,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
     workers = access.workers();
     this.timeout = timeout;
     this.requestBudget = requestBudget;
-    this.responseBudget = responseBudget;
+    this.responseBudgets = responseBudgets;
   }
 
   @Override
@@ -162,7 +164,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
   private final class InFlightRequest {
     private final Consumer<Response> reply;
     private final MemoryBudget.Reservation memory = requestBudget.newReservation();
-    private final MemoryBudget.Reservation responseMemory = responseBudget.newReservation();
+
     private final long startNanos = System.nanoTime();
     private final RequestTimer timer = slowLog.newTimer();
     private final @Nullable Envelope envelope;
@@ -308,20 +310,24 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       }
       permits = entered;
       Deadline deadline = Deadline.after(timeout);
+      MemoryBudget.Reservation responseMemory = responseBudgets.apply(account()).newReservation();
+      Supplier<CompletionStage<Bytes>> run =
+          () ->
+              run(
+                  call,
+                  CallContext.forRequest(
+                      account(), deadline, authorization.guard().get(), timer, responseMemory));
       Consumer<Deadline> byLatest = authorization.byLatest();
       CompletionStage<Bytes> body =
           byLatest == null
-              ? run(call, authorization, deadline)
+              ? run.get()
               : Stages.call(
                       () -> CompletableFuture.runAsync(() -> byLatest.accept(deadline), workers))
-                  .thenCompose(allowed -> run(call, authorization, deadline));
-      body.whenComplete(this::finish);
+                  .thenCompose(allowed -> run.get());
+      body.whenComplete((result, thrown) -> finish(result, thrown, responseMemory));
     }
 
-    private CompletionStage<Bytes> run(Call call, Authorization authorization, Deadline deadline) {
-      CallContext context =
-          CallContext.forRequest(
-              account(), deadline, authorization.guard().get(), timer, responseMemory);
+    private CompletionStage<Bytes> run(Call call, CallContext context) {
       Supplier<CompletionStage<Bytes>> run = () -> call.run(context);
       return Stages.call(call.isBlocking() ? () -> runOnWorker(run) : run);
     }
@@ -339,7 +345,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
           .thenCompose(stage -> stage);
     }
 
-    private void finish(Bytes body, Throwable failure) {
+    private void finish(Bytes body, Throwable failure, MemoryBudget.Reservation responseMemory) {
       if (failure == null) {
         complete(reservedResponse(body, responseMemory));
       } else {

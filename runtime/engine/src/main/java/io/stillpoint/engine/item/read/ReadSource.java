@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.format.entry.IndexEntry;
+import io.stillpoint.format.item.Strings;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.KeyAttribute;
@@ -100,7 +101,10 @@ record ReadSource(TableHandle table, @Nullable IndexDefinition index) {
     return names;
   }
 
-  /** Returns those of the given attributes that this source does not store, in order. */
+  /**
+   * Returns those of the given attributes that this source does not store, in order, as errors
+   * quote them.
+   */
   List<String> unprojected(Iterable<String> attributes) {
     List<String> missing = new ArrayList<>();
     if (index != null && index.projection().type() != Projection.Type.ALL) {
@@ -108,7 +112,7 @@ record ReadSource(TableHandle table, @Nullable IndexDefinition index) {
       projected.addAll(index.projection().nonKeyAttributes());
       for (String attribute : attributes) {
         if (!projected.contains(attribute)) {
-          missing.add(attribute);
+          missing.add(Strings.abbreviate(attribute));
         }
       }
     }

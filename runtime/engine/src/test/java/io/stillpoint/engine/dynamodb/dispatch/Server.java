@@ -111,7 +111,7 @@ public final class Server implements AutoCloseable {
             timeout,
             clock,
             requests,
-            responses);
+            account -> responses);
     client = new Client(engine.handler());
   }
 
