@@ -2,9 +2,11 @@ package io.stillpoint.protocol.expression;
 
 import static io.stillpoint.protocol.expression.Fixtures.LATER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
@@ -13,9 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /** Checks properties of random expressions. Replay a failure with {@code -Dstillpoint.seed=N}. */
 @Tag("properties")
@@ -70,6 +75,46 @@ class ExpressionPropertyTest {
       assertTrue(e.getMessage().contains("too many operators"), context(text + " " + e));
       return null;
     }
+  }
+
+  /** Mostly one letter, so that partial matches are long and overlap. */
+  @Test
+  void containsAgreesWithTheJdk() {
+    for (int i = 0; i < ROUNDS; i++) {
+      String whole =
+          random.ints(200, 0, 12).mapToObj(n -> n == 0 ? "b" : "a").collect(Collectors.joining());
+      int from = random.nextInt(150);
+      StringBuilder part = new StringBuilder(whole.substring(from, from + 1 + random.nextInt(50)));
+      part.setCharAt(random.nextInt(part.length()), random.nextBoolean() ? 'a' : 'b');
+      assertEquals(
+          whole.contains(part),
+          Values.contains(AttributeValue.s(whole), AttributeValue.s(part.toString())),
+          context(part + " in " + whole));
+    }
+  }
+
+  @Test
+  void everyKindOfExpressionStopsAtItsDeadline() {
+    Deadline passed = Deadline.after(Duration.ZERO);
+    ExpressionCache cache = new ExpressionCache();
+    Map<String, AttributeValue> item = Map.of("a", AttributeValue.n(1));
+    Placeholders values = new Placeholders(Map.of(), Map.of(":v", AttributeValue.n(1)));
+    Stream.<Executable>of(
+            () ->
+                cache
+                    .condition(ExpressionKind.FILTER, Expression.of("a = b"), values)
+                    .test(item, passed),
+            () ->
+                cache
+                    .condition(ExpressionKind.FILTER, Expression.of(":v = :v"), values)
+                    .test(item, passed),
+            () -> cache.update(Expression.of("REMOVE a"), values).apply(Map.of(), item, passed),
+            () -> cache.projection(Expression.of("a"), values).apply(item, passed),
+            () ->
+                new StatementBinder(Map.of())
+                    .columns(List.of(Syntax.Path.of("a")))
+                    .apply(item, passed))
+        .forEach(evaluation -> assertThrows(EvaluationTimeoutException.class, evaluation));
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -18,6 +19,22 @@ class MemoryBudgetTest {
   private static final Deadline DEADLINE = Deadline.after(Duration.ofMinutes(1));
 
   private final MemoryBudget memory = MemoryBudget.forResponses(1000);
+
+  @Test
+  void leavesMemoryForOtherAccounts() {
+    Function<String, MemoryBudget> budgets = MemoryBudget.forResponsesByAccount();
+    MemoryBudget.Reservation first = budgets.apply("a").newReservation();
+    MemoryBudget.Reservation second = budgets.apply("b").newReservation();
+    first.growUpTo(Long.MAX_VALUE);
+    second.growUpTo(Long.MAX_VALUE);
+    assertEquals(first.bytes() / 8, second.bytes());
+    assertEquals(second.bytes(), budgets.apply("b").reserved());
+
+    long share = first.bytes();
+    first.close();
+    second.growUpTo(Long.MAX_VALUE);
+    assertEquals(share, second.bytes());
+  }
 
   @Test
   void waitsForReleasedMemory() throws Exception {
