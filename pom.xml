@@ -109,7 +109,6 @@
     <event-ruler.version>2.1.0</event-ruler.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <!-- 10.26.5 to 10.28.1 have CVE-2026-22028. See docs/decisions/dependencies.md. -->
     <uplot.version>1.6.30</uplot.version>
     <selenium.version>4.53.0</selenium.version>
     <caffeine.version>3.3.1</caffeine.version>

@@ -4,7 +4,7 @@ import static io.stillpoint.console.command.Services.require;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stillpoint.console.command.Shell;
-import io.stillpoint.console.web.Route.Call;
+import io.stillpoint.console.web.Route.Request;
 import io.stillpoint.engine.admin.AccessDecisions;
 import io.stillpoint.engine.admin.IssuerDefinition;
 import io.stillpoint.engine.admin.Roles;
@@ -35,8 +35,8 @@ public final class AccessApi {
   }
 
   /** Runs {@code policy:explain} with the fields of the page's form, and sends its JSON. */
-  void explain(Call call) {
-    JsonNode form = call.body();
+  void explain(Request request) {
+    JsonNode form = request.body();
     List<String> arguments = new ArrayList<>(List.of("--json"));
     for (String option :
         List.of("key", "account", "request", "operation", "source-ip", "session-policy")) {
@@ -53,7 +53,7 @@ public final class AccessApi {
       arguments.addAll(List.of("--", form.path("role").asText()));
     }
     String result =
-        shell.executeAs(call.operator(), "policy:explain", arguments.toArray(String[]::new));
-    call.exchange().sendJsonText(200, result);
+        shell.executeAs(request.operator(), "policy:explain", arguments.toArray(String[]::new));
+    request.exchange().sendJsonText(200, result);
   }
 }

@@ -26,7 +26,12 @@ final class AccessPolicy {
    * shell. It may move tables between existing instances, because a local user has issued it.
    */
   private static final Set<Permission> SESSION_PERMISSIONS =
-      Set.copyOf(EnumSet.complementOf(EnumSet.of(Permission.SERVER_SHELL, Permission.EDIT_ITEMS)));
+      Set.of(
+          Permission.VIEW,
+          Permission.ADMINISTER,
+          Permission.READ_ITEMS,
+          Permission.INSTALL_CODE,
+          Permission.MOVE_TABLES);
 
   private static final Set<Permission> DEVELOPER_PERMISSIONS =
       Set.copyOf(EnumSet.complementOf(EnumSet.of(Permission.SERVER_SHELL)));
@@ -42,12 +47,12 @@ final class AccessPolicy {
   }
 
   /**
-   * Returns the caller, or empty if the access needs no sign-in. May block.
+   * Returns the caller, or empty if the audience needs no sign-in. May block.
    *
-   * @throws HttpException if the request lacks the access
+   * @throws HttpException if the caller is not in the audience
    */
-  Optional<Invoker> authorize(Access access, WebExchange exchange) {
-    return switch (access) {
+  Optional<Invoker> authorize(Audience audience, WebExchange exchange) {
+    return switch (audience) {
       case PROBE -> Optional.empty();
       case SCRAPER -> {
         requireScraper(exchange);
@@ -62,23 +67,23 @@ final class AccessPolicy {
         requireReader(exchange);
         yield Optional.empty();
       }
-      case SIGNED_IN -> Optional.of(requireInvoker(access, exchange));
+      case SIGNED_IN -> Optional.of(requireInvoker(audience, exchange));
       case REMOTE_SHELL -> {
-        Invoker invoker = requireInvoker(access, exchange);
+        Invoker invoker = requireInvoker(audience, exchange);
         if (!exchange.hasOperatorToken()) {
           throw new HttpException(403, "Remote commands need a token from operator:create.");
         }
         yield Optional.of(invoker);
       }
-      case ADMINISTRATOR -> Optional.of(requireInvoker(access, exchange, Permission.ADMINISTER));
+      case ADMINISTRATOR -> Optional.of(requireInvoker(audience, exchange, Permission.ADMINISTER));
       case TABLE_MOVER ->
           Optional.of(
-              requireInvoker(access, exchange, Permission.ADMINISTER, Permission.MOVE_TABLES));
+              requireInvoker(audience, exchange, Permission.ADMINISTER, Permission.MOVE_TABLES));
       case CODE_INSTALLER ->
           Optional.of(
-              requireInvoker(access, exchange, Permission.ADMINISTER, Permission.INSTALL_CODE));
-      case ITEM_READER -> Optional.of(requireExplorer(access, exchange, Permission.READ_ITEMS));
-      case ITEM_EDITOR -> Optional.of(requireExplorer(access, exchange, Permission.EDIT_ITEMS));
+              requireInvoker(audience, exchange, Permission.ADMINISTER, Permission.INSTALL_CODE));
+      case ITEM_READER -> Optional.of(requireExplorer(audience, exchange, Permission.READ_ITEMS));
+      case ITEM_EDITOR -> Optional.of(requireExplorer(audience, exchange, Permission.EDIT_ITEMS));
     };
   }
 
@@ -134,15 +139,15 @@ final class AccessPolicy {
 
   /** Returns the operator, or the shell user who created the session's token. */
   Optional<String> user(WebExchange exchange) {
-    return invoker(Access.SIGNED_IN, exchange).map(invoker -> invoker.actor().user());
+    return invoker(Audience.SIGNED_IN, exchange).map(invoker -> invoker.actor().user());
   }
 
-  Allowance allowanceFor(Access access, WebExchange exchange) {
-    Optional<Invoker> invoker = invoker(access, exchange);
+  Allowance allowanceFor(Audience audience, WebExchange exchange) {
+    Optional<Invoker> invoker = invoker(audience, exchange);
     if (invoker.isEmpty()) {
       return Allowance.ANONYMOUS;
     }
-    if (invoker.get().may(Permission.EDIT_ITEMS) && access == Access.ITEM_EDITOR) {
+    if (invoker.get().may(Permission.EDIT_ITEMS) && audience == Audience.ITEM_EDITOR) {
       return Allowance.ITEM_EDITOR;
     }
     return invoker.get().may(Permission.ADMINISTER) ? Allowance.ADMINISTRATOR : Allowance.VIEWER;
@@ -158,17 +163,17 @@ final class AccessPolicy {
 
   private boolean mayUseItems(WebExchange exchange, Permission grant) {
     return settings.itemExplorer()
-        && invoker(Access.SIGNED_IN, exchange).filter(invoker -> invoker.may(grant)).isPresent();
+        && invoker(Audience.SIGNED_IN, exchange).filter(invoker -> invoker.may(grant)).isPresent();
   }
 
-  private Optional<Invoker> invoker(Access access, WebExchange exchange) {
+  private Optional<Invoker> invoker(Audience audience, WebExchange exchange) {
     String token = exchange.bearerToken();
     return sessions
         .userOf(token)
         .map(
             user ->
                 Invoker.remote(
-                    actor(user, access, exchange),
+                    actor(user, audience, exchange),
                     sessions.isForDevelopment() ? DEVELOPER_PERMISSIONS : SESSION_PERMISSIONS))
         .or(
             () ->
@@ -177,20 +182,21 @@ final class AccessPolicy {
                     .map(
                         operator ->
                             Invoker.remote(
-                                actor(operator.name(), access, exchange), operator.permissions())));
+                                actor(operator.name(), audience, exchange),
+                                operator.permissions())));
   }
 
-  static Actor actor(String user, Access access, WebExchange exchange) {
+  static Actor actor(String user, Audience audience, WebExchange exchange) {
     return new Actor(
-        access == Access.REMOTE_SHELL ? "remote" : "console", user, exchange.clientAddress());
+        audience == Audience.REMOTE_SHELL ? "remote" : "console", user, exchange.clientAddress());
   }
 
   /** Before an action, this blocks to learn whether another server has revoked the credential. */
-  private Invoker requireInvoker(Access access, WebExchange exchange, Permission... needed) {
+  private Invoker requireInvoker(Audience audience, WebExchange exchange, Permission... needed) {
     if (exchange.method().equals("POST")) {
       remote.refreshFor(exchange.bearerToken());
     }
-    Optional<Invoker> found = invoker(access, exchange);
+    Optional<Invoker> found = invoker(audience, exchange);
     if (exchange.hasOperatorToken() && found.isEmpty()) {
       throw new HttpException(401, "This operator's token is wrong or was revoked.");
     }
@@ -200,8 +206,8 @@ final class AccessPolicy {
     return invoker;
   }
 
-  private Invoker requireExplorer(Access access, WebExchange exchange, Permission grant) {
-    Invoker invoker = requireInvoker(access, exchange, grant);
+  private Invoker requireExplorer(Audience audience, WebExchange exchange, Permission grant) {
+    Invoker invoker = requireInvoker(audience, exchange, grant);
     if (!settings.itemExplorer()) {
       throw new HttpException(
           403, "The item explorer is off. See itemExplorer in etc/" + AdminSettings.PID + ".cfg.");

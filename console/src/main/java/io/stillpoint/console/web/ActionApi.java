@@ -4,8 +4,8 @@ import static io.stillpoint.console.command.Services.require;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stillpoint.console.command.Shell;
-import io.stillpoint.console.web.Route.Call;
 import io.stillpoint.console.web.Route.Handler;
+import io.stillpoint.console.web.Route.Request;
 import io.stillpoint.engine.admin.Backends;
 import io.stillpoint.engine.admin.Items;
 import io.stillpoint.engine.admin.Swaps;
@@ -27,28 +27,31 @@ public final class ActionApi {
   @Reference Shell shell;
 
   Handler onItems(Consumer<ItemRequest> action) {
-    return call -> action.accept(new ItemRequest(call, require(itemService)));
+    return request -> action.accept(new ItemRequest(request, require(itemService)));
   }
 
   Handler onSwaps(Function<SwapRequest, Object> action) {
     return Route.json(
-        call ->
+        request ->
             action.apply(
                 new SwapRequest(
-                    call.body(), call.operator().actor(), require(swapService), backendService)));
+                    request.body(),
+                    request.operator().actor(),
+                    require(swapService),
+                    backendService)));
   }
 
-  Object wakePoller(Call call) {
-    return Map.of("output", shell.executeAs(call.operator(), "poller:wake"));
+  Object wakePoller(Request request) {
+    return Map.of("output", shell.executeAs(request.operator(), "poller:wake"));
   }
 
   /** Runs one of the instance commands, and leaves it to the page to follow the rollout. */
   Handler onInstance(String command, String... options) {
     return Route.json(
-        call ->
+        request ->
             Map.of(
                 "output",
-                shell.executeAs(call.operator(), command, arguments(call.body(), options))));
+                shell.executeAs(request.operator(), command, arguments(request.body(), options))));
   }
 
   private static String[] arguments(JsonNode body, String... options) {

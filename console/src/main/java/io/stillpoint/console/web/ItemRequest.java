@@ -1,7 +1,7 @@
 package io.stillpoint.console.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.stillpoint.console.web.Route.Call;
+import io.stillpoint.console.web.Route.Request;
 import io.stillpoint.engine.admin.Items;
 import io.stillpoint.server.audit.Actor;
 import java.util.Map;
@@ -16,11 +16,11 @@ final class ItemRequest {
   private final JsonNode body;
   private final Items.Sender sender;
 
-  ItemRequest(Call call, Items items) {
+  ItemRequest(Request request, Items items) {
     this.items = items;
-    exchange = call.exchange();
-    body = call.body();
-    Actor operator = call.operator().actor();
+    exchange = request.exchange();
+    body = request.body();
+    Actor operator = request.operator().actor();
     sender = new Items.Sender(operator.user(), operator.address(), text("account"));
     if (!sender.account().matches("\\d{12}")) {
       throw new HttpException(400, "An account ID has 12 digits.");

@@ -8,7 +8,7 @@ import io.stillpoint.console.health.CheckResult;
 import io.stillpoint.console.health.HealthMonitor;
 import io.stillpoint.console.metrics.MetricsCollector;
 import io.stillpoint.console.metrics.PrometheusFormat;
-import io.stillpoint.console.web.Route.Call;
+import io.stillpoint.console.web.Route.Request;
 import io.stillpoint.engine.admin.RequestStatistics;
 import java.io.IOException;
 import java.util.List;
@@ -37,11 +37,11 @@ public final class MonitoringApi {
     exchange.sendJsonText(up ? 200 : 503, new HealthReport(up, results).toJson());
   }
 
-  void sendMetrics(Call call) throws IOException {
+  void sendMetrics(Request request) throws IOException {
     byte[] metrics =
         PrometheusFormat.write(
             statisticsService.orElse(null),
             require(metricsService, METRICS_COLLECTOR).collectAll());
-    call.exchange().send(200, PrometheusFormat.CONTENT_TYPE, metrics);
+    request.exchange().send(200, PrometheusFormat.CONTENT_TYPE, metrics);
   }
 }

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.stillpoint.console.command.AuditLog;
 import io.stillpoint.console.command.Invoker;
 import io.stillpoint.console.command.Shell;
-import io.stillpoint.console.web.Route.Call;
 import io.stillpoint.console.web.Route.Handler;
+import io.stillpoint.console.web.Route.Request;
 import io.stillpoint.engine.admin.Quarantine;
 import io.stillpoint.engine.admin.QuarantineSummary;
 import io.stillpoint.plugins.PluginActivity;
@@ -85,35 +85,37 @@ public final class PluginApi {
 
   /** Runs a command on the bundle that the request names. */
   Handler onBundle(String command) {
-    return Route.json(call -> command(call.operator(), command, name(call.body()), call.body()));
+    return Route.json(
+        request -> command(request.operator(), command, name(request.body()), request.body()));
   }
 
   /** Runs a command with the upload that the request names. */
   Handler onUpload(String command) {
     return Route.json(
-        call ->
+        request ->
             withUpload(
-                uploadId(call),
-                call.settings(),
-                jar -> apply(call.operator(), command, jar, call.body())));
+                uploadId(request),
+                request.settings(),
+                jar -> apply(request.operator(), command, jar, request.body())));
   }
 
-  Object inspectUpload(Call call) {
-    return withUpload(uploadId(call), call.settings(), jar -> inspect(call.operator(), jar));
+  Object inspectUpload(Request request) {
+    return withUpload(
+        uploadId(request), request.settings(), jar -> inspect(request.operator(), jar));
   }
 
-  Object liftQuarantine(Call call) {
-    JsonNode body = call.body();
-    return command(call.operator(), "backend:quarantine", "--lift=" + name(body), body);
+  Object liftQuarantine(Request request) {
+    JsonNode body = request.body();
+    return command(request.operator(), "backend:quarantine", "--lift=" + name(body), body);
   }
 
-  private static String uploadId(Call call) {
-    return call.body().path("upload").asText();
+  private static String uploadId(Request request) {
+    return request.body().path("upload").asText();
   }
 
-  synchronized Object beginUpload(Call call) {
-    JsonNode body = call.body();
-    requireUploads(call.settings());
+  synchronized Object beginUpload(Request request) {
+    JsonNode body = request.body();
+    requireUploads(request.settings());
     endUpload();
     upload =
         new JarUpload(
@@ -124,11 +126,11 @@ public final class PluginApi {
   }
 
   /** Adds a part to an upload. */
-  Object append(Call call) {
-    InputStream part = call.exchange().binaryBody();
+  Object append(Request request) {
+    InputStream part = request.exchange().binaryBody();
     return withUpload(
-        call.parameter("upload"),
-        call.settings(),
+        request.parameter("upload"),
+        request.settings(),
         jar -> {
           jar.append(part);
           return Map.of();

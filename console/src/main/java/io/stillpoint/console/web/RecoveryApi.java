@@ -7,8 +7,8 @@ import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.command.AuditLog;
 import io.stillpoint.console.command.Invoker;
 import io.stillpoint.console.command.Shell;
-import io.stillpoint.console.web.Route.Call;
 import io.stillpoint.console.web.Route.Handler;
+import io.stillpoint.console.web.Route.Request;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Progress;
@@ -56,20 +56,21 @@ public final class RecoveryApi {
     return Map.copyOf(verifications);
   }
 
-  Object cancelJob(Call call) {
-    JsonNode body = call.body();
+  Object cancelJob(Request request) {
+    JsonNode body = request.body();
     return runCommand(
-        call.operator(), "job:cancel", options(body), operands(body, RecoveryApi::jobId));
+        request.operator(), "job:cancel", options(body), operands(body, RecoveryApi::jobId));
   }
 
   /** Runs a command that starts a job, and does not wait for the job. */
   Handler startJob(String command) {
     return Route.json(
-        call -> {
-          JsonNode body = call.body();
+        request -> {
+          JsonNode body = request.body();
           List<String> options = new ArrayList<>(options(body));
           options.add("--no-wait");
-          return runCommand(call.operator(), command, options, operands(body, RecoveryApi::word));
+          return runCommand(
+              request.operator(), command, options, operands(body, RecoveryApi::word));
         });
   }
 
@@ -123,9 +124,9 @@ public final class RecoveryApi {
   }
 
   /** Verifies in the background, because reading a large backup outlasts a request. */
-  Object startVerification(Call call) {
-    Invoker operator = call.operator();
-    String id = word(call.body().path("operands").path(0));
+  Object startVerification(Request request) {
+    Invoker operator = request.operator();
+    String id = word(request.body().path("operands").path(0));
     Backups backups = require(backupService);
     try {
       if (backups.list().stream().noneMatch(backup -> backup.id().equals(id))) {

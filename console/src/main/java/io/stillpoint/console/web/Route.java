@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** One kind of request that the admin listener serves, and who may send it. */
-record Route(Method method, Pattern path, Access access, Handler handler) {
+record Route(Method method, Pattern path, Audience audience, Handler handler) {
   enum Method {
     /** Includes HEAD. */
     GET,
@@ -18,16 +18,17 @@ record Route(Method method, Pattern path, Access access, Handler handler) {
 
   /** Sets the response to an authorized request. May block. */
   interface Handler {
-    void serve(Call call) throws IOException;
+    void serve(Request request) throws IOException;
   }
 
   /**
    * An authorized request.
    *
-   * @param caller empty if the route's access needs no sign-in
+   * @param caller empty if the route's audience needs no sign-in
    * @param settings as they apply to this caller
    */
-  record Call(Route route, WebExchange exchange, Optional<Invoker> caller, AdminSettings settings) {
+  record Request(
+      Route route, WebExchange exchange, Optional<Invoker> caller, AdminSettings settings) {
     /** Returns the caller of a route that needs sign-in. */
     Invoker operator() {
       return caller.orElseThrow();
@@ -47,16 +48,16 @@ record Route(Method method, Pattern path, Access access, Handler handler) {
     }
   }
 
-  static Route get(String pathPattern, Access access, Handler handler) {
-    return new Route(Method.GET, Pattern.compile(pathPattern), access, handler);
+  static Route get(String pathPattern, Audience audience, Handler handler) {
+    return new Route(Method.GET, Pattern.compile(pathPattern), audience, handler);
   }
 
-  static Route post(String pathPattern, Access access, Handler handler) {
-    return new Route(Method.POST, Pattern.compile(pathPattern), access, handler);
+  static Route post(String pathPattern, Audience audience, Handler handler) {
+    return new Route(Method.POST, Pattern.compile(pathPattern), audience, handler);
   }
 
   /** Returns a handler that responds with a value for {@code Json}. */
-  static Handler json(Function<Call, Object> value) {
-    return call -> call.exchange().sendJson(200, value.apply(call));
+  static Handler json(Function<Request, Object> value) {
+    return request -> request.exchange().sendJson(200, value.apply(request));
   }
 }

@@ -40,14 +40,14 @@ final class Router implements AdminServer.Handler {
         .findFirst();
   }
 
-  /** Returns the access of the request's route. An unknown request counts as a visitor's. */
-  private Access accessOf(WebExchange exchange) {
-    return find(exchange).map(Route::access).orElse(Access.VISITOR);
+  /** Returns the audience of the request's route. An unknown request counts as a visitor's. */
+  private Audience audienceOf(WebExchange exchange) {
+    return find(exchange).map(Route::audience).orElse(Audience.VISITOR);
   }
 
   @Override
   public Allowance allowanceFor(WebExchange exchange) {
-    return policy.allowanceFor(accessOf(exchange), exchange);
+    return policy.allowanceFor(audienceOf(exchange), exchange);
   }
 
   @Override
@@ -57,8 +57,10 @@ final class Router implements AdminServer.Handler {
         throw new HttpException(501, "Only GET, HEAD and POST are supported.");
       }
       Route route = find(exchange).orElseThrow(HttpException::notFound);
-      Optional<Invoker> caller = policy.authorize(route.access(), exchange);
-      route.handler().serve(new Route.Call(route, exchange, caller, settings.forRequest(exchange)));
+      Optional<Invoker> caller = policy.authorize(route.audience(), exchange);
+      route
+          .handler()
+          .serve(new Route.Request(route, exchange, caller, settings.forRequest(exchange)));
     } catch (HttpException e) {
       if (e.status() == 401 || e.status() == 403) {
         String error = e.status() == 401 ? "Unauthorized" : "Forbidden";
@@ -87,7 +89,7 @@ final class Router implements AdminServer.Handler {
 
   private void auditRefusal(WebExchange exchange, Result result, String error, String detail) {
     new AuditEvent(
-            AccessPolicy.actor(policy.user(exchange).orElse(""), accessOf(exchange), exchange),
+            AccessPolicy.actor(policy.user(exchange).orElse(""), audienceOf(exchange), exchange),
             exchange.method(),
             shownPath(exchange),
             result)

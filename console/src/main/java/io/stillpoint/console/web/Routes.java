@@ -1,16 +1,16 @@
 package io.stillpoint.console.web;
 
-import static io.stillpoint.console.web.Access.ADMINISTRATOR;
-import static io.stillpoint.console.web.Access.CODE_INSTALLER;
-import static io.stillpoint.console.web.Access.ITEM_EDITOR;
-import static io.stillpoint.console.web.Access.ITEM_READER;
-import static io.stillpoint.console.web.Access.PROBE;
-import static io.stillpoint.console.web.Access.READER;
-import static io.stillpoint.console.web.Access.REMOTE_SHELL;
-import static io.stillpoint.console.web.Access.SCRAPER;
-import static io.stillpoint.console.web.Access.SIGNED_IN;
-import static io.stillpoint.console.web.Access.TABLE_MOVER;
-import static io.stillpoint.console.web.Access.VISITOR;
+import static io.stillpoint.console.web.Audience.ADMINISTRATOR;
+import static io.stillpoint.console.web.Audience.CODE_INSTALLER;
+import static io.stillpoint.console.web.Audience.ITEM_EDITOR;
+import static io.stillpoint.console.web.Audience.ITEM_READER;
+import static io.stillpoint.console.web.Audience.PROBE;
+import static io.stillpoint.console.web.Audience.READER;
+import static io.stillpoint.console.web.Audience.REMOTE_SHELL;
+import static io.stillpoint.console.web.Audience.SCRAPER;
+import static io.stillpoint.console.web.Audience.SIGNED_IN;
+import static io.stillpoint.console.web.Audience.TABLE_MOVER;
+import static io.stillpoint.console.web.Audience.VISITOR;
 import static io.stillpoint.console.web.Route.get;
 import static io.stillpoint.console.web.Route.json;
 import static io.stillpoint.console.web.Route.post;
@@ -41,7 +41,7 @@ public final class Routes {
         get("/health/live", PROBE, health(HealthMonitor.LIVE, policy)),
         get("/health/ready", PROBE, health(HealthMonitor.READY, policy)),
         get("/metrics", SCRAPER, monitoring::sendMetrics),
-        get("/|" + Assets.PATH.pattern(), VISITOR, call -> Assets.send(call.exchange())),
+        get("/|" + Assets.PATH.pattern(), VISITOR, request -> Assets.send(request.exchange())),
         get("/api/session", VISITOR, json(session::describe)),
         post("/api/sign-in", VISITOR, json(session::signIn)),
         post("/api/sign-out", SIGNED_IN, json(session::signOut)),
@@ -67,7 +67,7 @@ public final class Routes {
         get(
             "/api/triggers",
             SIGNED_IN,
-            json(call -> status.triggers(policy.mayReadItems(call.exchange())))),
+            json(request -> status.triggers(policy.mayReadItems(request.exchange())))),
         // The plan quotes operators and triggers, and making it examines every database.
         get("/api/recovery", SIGNED_IN, status.shared(status::recoveryPlan)),
         // Policies can hold external IDs, and denials name tenants.
@@ -114,6 +114,6 @@ public final class Routes {
   }
 
   private Handler health(String tag, AccessPolicy policy) {
-    return call -> monitoring.sendHealth(call.exchange(), tag, policy);
+    return request -> monitoring.sendHealth(request.exchange(), tag, policy);
   }
 }

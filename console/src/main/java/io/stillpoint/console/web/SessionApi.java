@@ -1,6 +1,6 @@
 package io.stillpoint.console.web;
 
-import io.stillpoint.console.web.Route.Call;
+import io.stillpoint.console.web.Route.Request;
 import io.stillpoint.server.audit.AuditEvent;
 import io.stillpoint.server.audit.AuditEvent.Result;
 import java.util.Map;
@@ -32,18 +32,18 @@ final class SessionApi {
     this.dataFolder = dataFolder;
   }
 
-  Viewer describe(Call call) {
-    WebExchange exchange = call.exchange();
+  Viewer describe(Request request) {
+    WebExchange exchange = request.exchange();
     return new Viewer(
         policy.user(exchange),
         policy.mayRead(exchange),
-        call.settings().itemExplorer(),
+        request.settings().itemExplorer(),
         policy.mayEdit(exchange),
         policy.mayRead(exchange) ? dataFolder : "");
   }
 
-  Sessions.Session signIn(Call call) {
-    String token = call.body().path("token").asText().strip();
+  Sessions.Session signIn(Request request) {
+    String token = request.body().path("token").asText().strip();
     remote.refreshFor(token);
     // An operator's token is its own session, which therefore works on every server.
     Optional<Sessions.Session> session =
@@ -59,7 +59,8 @@ final class SessionApi {
           401, "This token is wrong, expired or already used. Run console:token again.");
     }
     new AuditEvent(
-            AccessPolicy.actor(session.get().user(), call.route().access(), call.exchange()),
+            AccessPolicy.actor(
+                session.get().user(), request.route().audience(), request.exchange()),
             "sign-in",
             "",
             Result.DONE)
@@ -67,9 +68,9 @@ final class SessionApi {
     return session.get();
   }
 
-  Object signOut(Call call) {
-    sessions.signOut(call.exchange().bearerToken());
-    new AuditEvent(call.operator().actor(), "sign-out", "", Result.DONE).record();
+  Object signOut(Request request) {
+    sessions.signOut(request.exchange().bearerToken());
+    new AuditEvent(request.operator().actor(), "sign-out", "", Result.DONE).record();
     return Map.of();
   }
 }

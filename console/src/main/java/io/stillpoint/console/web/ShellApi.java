@@ -5,7 +5,7 @@ import io.stillpoint.console.command.Invoker;
 import io.stillpoint.console.command.ProgressBar;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.socket.FrameWriter;
-import io.stillpoint.console.web.Route.Call;
+import io.stillpoint.console.web.Route.Request;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Operators;
 import io.stillpoint.engine.admin.Permission;
@@ -73,9 +73,9 @@ public final class ShellApi {
     }
   }
 
-  void run(Call call) throws IOException {
-    Invoker operator = call.operator();
-    WebExchange exchange = call.exchange();
+  void run(Request request) throws IOException {
+    Invoker operator = request.operator();
+    WebExchange exchange = request.exchange();
     String upload = exchange.header("X-Stillpoint-Upload");
     if (!upload.isEmpty()) {
       AccessPolicy.require(operator, Permission.ADMINISTER, Permission.INSTALL_CODE);
@@ -100,7 +100,7 @@ public final class ShellApi {
               () ->
                   upload.isEmpty()
                       ? command.apply(operator)
-                      : plugins.consume(operator, upload, call.settings(), command));
+                      : plugins.consume(operator, upload, request.settings(), command));
       frames.writeExit(shell.hasCommand(words[0]) ? status : NOT_FOUND);
     } finally {
       commands.release();

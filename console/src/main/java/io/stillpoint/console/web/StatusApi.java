@@ -19,8 +19,8 @@ import io.stillpoint.console.output.Json;
 import io.stillpoint.console.probe.Probe;
 import io.stillpoint.console.recovery.PlanReport;
 import io.stillpoint.console.server.KnownServers;
-import io.stillpoint.console.web.Route.Call;
 import io.stillpoint.console.web.Route.Handler;
+import io.stillpoint.console.web.Route.Request;
 import io.stillpoint.engine.admin.BackendDetails;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.Jobs;
@@ -110,23 +110,23 @@ public final class StatusApi {
 
   /** Responds with a value for {@code Json} that is the same for all callers of the route. */
   Handler shared(Supplier<Object> source) {
-    return Route.json(call -> probe(call.exchange().path(), source));
+    return Route.json(request -> probe(request.exchange().path(), source));
   }
 
   /** Like {@link #shared}, for a source that takes the account and the table in the path. */
   Handler sharedOfTable(BiFunction<String, String, Object> source) {
     return Route.json(
-        call -> {
+        request -> {
           // Clients choose these names, so their probes must not accumulate.
           probes.values().removeIf(probe -> probe.hasExpired(MAX_AGE));
           return probe(
-              call.exchange().path(),
-              () -> source.apply(call.parameter("account"), call.parameter("table")));
+              request.exchange().path(),
+              () -> source.apply(request.parameter("account"), request.parameter("table")));
         });
   }
 
-  PluginApi.Status plugins(Call call) {
-    return probe("plugins", plugins::status).under(call.settings());
+  PluginApi.Status plugins(Request request) {
+    return probe("plugins", plugins::status).under(request.settings());
   }
 
   /** Lists the triggers. The errors of their functions can quote items. */
@@ -165,8 +165,8 @@ public final class StatusApi {
   }
 
   /** Finds the backups whose ACCOUNT:TABLE:NAME contains a text, in any case. */
-  BackupPage searchBackups(Call call) {
-    String text = call.parameter("text").toLowerCase(Locale.ROOT);
+  BackupPage searchBackups(Request request) {
+    String text = request.parameter("text").toLowerCase(Locale.ROOT);
     List<BackupSummary> matches =
         probe("backups", () -> require(backupService).list()).stream()
             .filter(

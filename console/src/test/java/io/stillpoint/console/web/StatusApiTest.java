@@ -40,11 +40,13 @@ class StatusApiTest {
             type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, hang)));
     Route route =
         Route.get(
-            "/(?<account>.+):(?<table>.+)", Access.READER, status.sharedOfTable(status::archives));
+            "/(?<account>.+):(?<table>.+)",
+            Audience.READER,
+            status.sharedOfTable(status::archives));
     WebExchange exchange = new WebExchange(new NioSocketChannel());
     exchange.setHead(
         new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/000000000000:Music"));
-    Route.Call call = new Route.Call(route, exchange, Optional.empty(), null);
+    Route.Request call = new Route.Request(route, exchange, Optional.empty(), null);
     for (int i = 0; i < 3; i++) {
       // Ends the wait, as its timeout would.
       Thread.currentThread().interrupt();

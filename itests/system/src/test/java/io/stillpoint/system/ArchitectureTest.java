@@ -127,8 +127,9 @@ class ArchitectureTest {
   }
 
   /**
-   * A request keeps its guard as long as it keeps its context. A class that serves requests must
-   * therefore neither create a context nor read the cached routes, which no guard has seen.
+   * A request keeps its guard as long as it keeps its context. These methods create a context, find
+   * a table without one, or let a denied call start. Before you add a caller, check that no request
+   * can reach a table through it that its policies have not allowed.
    */
   @ParameterizedTest(name = "only {1} call {0}")
   @Tag("IAM-2")
@@ -138,7 +139,12 @@ class ArchitectureTest {
         + " DisasterRecoveryAdmin ExpiredItems ExpiryService FeatureHost Quotas Seeder TableAdmin"
         + " TableRecovery TokenSweeper TransitionWaiter TriggerPlanner VerificationAdmin",
     "TableDirectory.cached, Authorizer RestoreMonitor TableAccess TableDirectory WriteBarrier",
-    "TableDirectory.validated, TableDirectory TableFinder"
+    "TableDirectory.validated, TableDirectory TableFinder",
+    "FeatureHost.registration, BackupContext BackupService MigrationContext MigrationPlanner"
+        + " MigrationService SeedLoader Seeder TriggerRenewal",
+    "SnapshotSource.open, SnapshotAdmin WriteHandler",
+    "SnapshotSource.openLogical, SnapshotAdmin WriteHandler",
+    "Access.forPart, StatementAccesses"
   })
   void tablesAreResolvedOnlyWithTheCallersContext(String method, String allowed) {
     assertEquals(List.of(allowed.split(" ")), callersOf(method));

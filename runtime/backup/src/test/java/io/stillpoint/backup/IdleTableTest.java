@@ -22,7 +22,7 @@ import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.WriteNotices;
 import io.stillpoint.engine.deployment.TestDeployment;
-import io.stillpoint.engine.item.evaluation.Evaluator;
+import io.stillpoint.engine.item.evaluation.ItemEvaluator;
 import io.stillpoint.engine.item.write.ItemWriter;
 import io.stillpoint.engine.item.write.Precondition;
 import io.stillpoint.engine.item.write.PutAction;
@@ -183,7 +183,7 @@ class IdleTableTest extends DeploymentsFixture {
       Stages.await(
           new ItemWriter(
                   new TableAccess(backends, tables, workers),
-                  new WriteCommitter(workers, Evaluator.on(workers)))
+                  new WriteCommitter(workers, ItemEvaluator.on(workers)))
               .write(
                   TableRef.of(TABLE),
                   new PutAction(StoredItem.of(item), Precondition.NONE),

@@ -28,7 +28,7 @@ import io.stillpoint.engine.dynamodb.query.ScanOperation;
 import io.stillpoint.engine.dynamodb.query.SearchVectorsOperation;
 import io.stillpoint.engine.dynamodb.transaction.TransactGetItemsOperation;
 import io.stillpoint.engine.dynamodb.transaction.TransactWriteItemsOperation;
-import io.stillpoint.engine.item.evaluation.Evaluator;
+import io.stillpoint.engine.item.evaluation.ItemEvaluator;
 import io.stillpoint.engine.item.read.CollectionSizes;
 import io.stillpoint.engine.item.read.ItemReader;
 import io.stillpoint.engine.item.read.KeyReadLimiter;
@@ -55,7 +55,7 @@ public final class EngineAssembly implements AutoCloseable {
 
   private final WorkerPool workers = WorkerPool.withoutQueue("stillpoint-call", MAX_WORKERS);
   private final FairPool evaluators =
-      new FairPool("stillpoint-evaluate", Evaluator.THREADS_PER_ACCOUNT);
+      new FairPool("stillpoint-evaluate", ItemEvaluator.THREADS_PER_ACCOUNT);
   private final Dispatcher dispatcher;
   private final OperationRegistry operationRegistry;
   private final TokenSweeper tokenSweeper;
@@ -81,12 +81,12 @@ public final class EngineAssembly implements AutoCloseable {
       Map<String, Operation> controlOperations,
       Duration timeout,
       InstantSource clock,
-      MemoryBudget requestBudget,
+      Function<String, MemoryBudget> requestBudgets,
       Function<String, MemoryBudget> responseBudgets) {
 
     TableAccess access = new TableAccess(backends, tables, workers);
     tokenSweeper = new TokenSweeper(access, backends.batchSizers(), clock);
-    Evaluator evaluator = new Evaluator(evaluators::forAccount);
+    ItemEvaluator evaluator = new ItemEvaluator(evaluators::forAccount);
     WriteCommitter committer = new WriteCommitter(workers, evaluator);
     TransactionAffinity affinity = new TransactionAffinity(metadata, clock);
     KeyReadLimiter keyReads = new KeyReadLimiter();
@@ -132,7 +132,7 @@ public final class EngineAssembly implements AutoCloseable {
             access,
             home,
             timeout,
-            requestBudget,
+            requestBudgets,
             responseBudgets);
   }
 

@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -126,7 +127,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
             tableOperations::findDefinition,
             backends.clock(),
             () -> settings.current().region());
-    MemoryBudget requestBudget = MemoryBudget.forRequests();
+    Function<String, MemoryBudget> requestBudgets = MemoryBudget.forRequests().byAccount();
     engine =
         new EngineAssembly(
             metadata,
@@ -141,9 +142,9 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
             ControlOperations.of(tableOperations, accountOperations),
             TIMEOUT,
             backends.clock(),
-            requestBudget,
-            MemoryBudget.forResponsesByAccount());
-    explainer = new RequestExplainer(engine.operations(), authorizer, requestBudget);
+            requestBudgets,
+            MemoryBudget.forResponses().byAccount());
+    explainer = new RequestExplainer(engine.operations(), authorizer, requestBudgets);
     // Three of the tasks can wait for a database, so each of those needs a thread.
     scheduler = new Scheduler(backends.clock(), "request-upkeep", 4);
     scheduler.repeat(quotas::rebalance, Quotas.INTERVAL, Quotas.INTERVAL);

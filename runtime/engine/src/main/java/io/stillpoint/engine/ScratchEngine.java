@@ -94,8 +94,8 @@ final class ScratchEngine implements WarmUp {
             Map.of(),
             EngineService.TIMEOUT,
             clock,
-            MemoryBudget.forRequests(),
-            MemoryBudget.forResponsesByAccount());
+            MemoryBudget.forRequests().byAccount(),
+            MemoryBudget.forResponses().byAccount());
   }
 
   @Override

@@ -21,6 +21,9 @@ public final class Model {
 
   public final List<Backup> backups = new ArrayList<>();
 
+  /** The IDs of the backups that were deleted since the run last settled. */
+  public final List<String> deletedBackups = new ArrayList<>();
+
   /** When each access key was revoked, by its ID. */
   public final Map<String, Duration> revokedKeys = new LinkedHashMap<>();
 

@@ -52,6 +52,7 @@ public enum Action implements StepKind {
   SWAP_SOURCE(Actor.OPERATOR, 2, Action::swapSource),
   BACK_UP(Actor.OPERATOR, 3, on -> on.withTable(on.backups()::backUp)),
   BACK_UP_DURING_WRITES(Actor.OPERATOR, 2, on -> on.withTable(on.backups()::backUpDuringWrites)),
+  DELETE_BACKUP(Actor.OPERATOR, 1, on -> on.withTable(on.backups()::backUpAndDelete)),
   RESTORE_AFTER_WAKE_UP(
       Actor.OPERATOR, 2, on -> restoreArchive(on, on.backups()::restoreAfterWakeUp)),
   RESTORE_BACKUP(Actor.OPERATOR, 2, on -> on.backups().restoreAnyBackup()),
@@ -140,7 +141,7 @@ public enum Action implements StepKind {
   /** Returns whether its command is rare, or follows preparations that use up the armed faults. */
   boolean needsOwnFaults() {
     return switch (this) {
-      case RECREATE_TABLE, SWAP_ABORT, MIGRATION_FINISH, MIGRATION_ABORT -> true;
+      case RECREATE_TABLE, SWAP_ABORT, DELETE_BACKUP, MIGRATION_FINISH, MIGRATION_ABORT -> true;
       default -> false;
     };
   }

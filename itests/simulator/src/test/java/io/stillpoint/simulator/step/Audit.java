@@ -51,6 +51,7 @@ record Audit(Simulation simulation, Site site) {
           id);
     }
     site.model.startedBackups.clear();
+    new BackupCommands(simulation, site).auditDeleted();
     for (TableVerifier.Summary result :
         site.call(TableVerifier.class, TableVerifier::list).require()) {
       Violation.require(result.mismatches() == 0, Rule.INDEX, "A verification found %s", result);

@@ -11,6 +11,8 @@ import io.stillpoint.simulator.model.Model;
 import io.stillpoint.simulator.model.Setting;
 import io.stillpoint.simulator.model.Table;
 import io.stillpoint.simulator.model.TableName;
+import io.stillpoint.simulator.model.Violation;
+import io.stillpoint.simulator.model.Violation.Rule;
 import io.stillpoint.simulator.world.Server;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,6 +53,41 @@ record BackupCommands(Simulation simulation, Site site) {
         .ifPresent(
             backup ->
                 simulation.freeName(backup.account()).ifPresent(name -> restore(backup, name)));
+  }
+
+  /** Deletes a new backup, so that all that the model expects of the other backups still holds. */
+  void backUpAndDelete(LiveTable table) {
+    backUp(table)
+        .ifSucceeded(
+            id -> {
+              site.model.startedBackups.remove(id);
+              simulation.sleep(Duration.ofSeconds(10));
+              simulation
+                  .command(
+                      "backup:delete " + id,
+                      () ->
+                          site.call(
+                              Backups.class,
+                              backups -> {
+                                backups.delete(id);
+                                return id;
+                              }))
+                  .ifSucceeded(site.model.deletedBackups::add);
+            });
+  }
+
+  /** Checks that the deleted backups are gone, which they are not if their jobs were refused. */
+  void auditDeleted() {
+    if (!site.model.deletedBackups.isEmpty()) {
+      for (BackupSummary backup : site.call(Backups.class, Backups::list).require()) {
+        Violation.require(
+            !site.model.deletedBackups.contains(backup.id()),
+            Rule.EFFECT,
+            "The backup %s was not deleted",
+            backup.id());
+      }
+      site.model.deletedBackups.clear();
+    }
   }
 
   /**

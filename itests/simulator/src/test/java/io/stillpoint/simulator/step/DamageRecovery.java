@@ -141,6 +141,7 @@ final class DamageRecovery {
     model.tables.clear();
     model.startedBackups.clear();
     if (mayHaveHitHome()) {
+      model.deletedBackups.clear();
       model.home = Optional.empty();
     }
     if (damage instanceof Damage.LostDeployment) {

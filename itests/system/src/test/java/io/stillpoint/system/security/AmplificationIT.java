@@ -269,15 +269,21 @@ class AmplificationIT {
     return Duration.ofNanos(System.nanoTime() - start);
   }
 
+  /** The item is large enough to need each memory budget, and a thread for evaluation. */
   private static void useTable(AwsCredentialsIdentity key) {
     String table = "{'TableName':'plain',";
     Map<String, String> requests =
         Map.of(
-            "PutItem", table + "'Item':{'k':{'N':'1'},'g':{'N':'1'}}}",
+            "PutItem",
+                table
+                    + "'Item':{'k':{'N':'1'},'g':{'N':'1'},'t':{'S':'%s'}}}"
+                        .formatted("x".repeat(300_000)),
             "UpdateItem", table + "'Key':{'k':{'N':'1'}},'UpdateExpression':'REMOVE a'}",
             "GetItem", table + "'Key':{'k':{'N':'1'}},'ProjectionExpression':'g'}",
-            "Scan", table + "'FilterExpression':'k = g'}");
-    while (Wait.pause(Duration.ofMillis(100))) {
+            "Query",
+                table
+                    + "'KeyConditionExpression':'k = :k','FilterExpression':'size(t) > g','ProjectionExpression':'g','ExpressionAttributeValues':{':k':{'N':'1'}}}");
+    while (Wait.pause(Duration.ofMillis(200))) {
       requests.forEach(
           (operation, body) -> {
             try {

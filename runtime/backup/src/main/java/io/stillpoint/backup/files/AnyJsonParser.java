@@ -47,12 +47,13 @@ final class AnyJsonParser implements ItemParser {
   private boolean inArray;
 
   /** Returns the parser for UTF-8 text, which is a {@link BatchParser} for a batch file. */
-  static ItemParser of(InputStream in, TableDefinition table) throws IOException {
+  static ItemParser of(InputStream in, TableDefinition table, Runnable afterSkipping)
+      throws IOException {
     BufferedInputStream buffered = new BufferedInputStream(in);
     String key = table.key().hash().name();
     try {
       if (JsonLayout.of(buffered) == JsonLayout.BATCH) {
-        return new BatchParser(buffered, table.name(), key);
+        return new BatchParser(buffered, table.name(), key, afterSkipping);
       }
     } catch (JsonProcessingException e) {
       // The real pass reports the fault.

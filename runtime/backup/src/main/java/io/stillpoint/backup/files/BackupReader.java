@@ -7,7 +7,6 @@ import io.stillpoint.protocol.model.ImportFormat;
 import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.validation.KeyValidation;
 import java.io.ByteArrayInputStream;
-import java.io.InputStream;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -79,7 +78,7 @@ public record BackupReader(BackupStore store, Manifest manifest) implements Item
     return new FileItems(
         key(file), new ByteArrayInputStream(read(file).array()), ImportFormat.Compression.GZIP) {
       @Override
-      ItemParser createParser(InputStream uncompressed) {
+      ItemParser createParser(FileInput uncompressed) {
         return JsonLinesParser.canonical(uncompressed);
       }
 

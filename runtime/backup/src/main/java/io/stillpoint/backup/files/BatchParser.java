@@ -18,6 +18,7 @@ final class BatchParser implements ItemParser {
   private static final int MAX_NAME_CHARACTERS = 250_000;
 
   private final JsonSplitter json;
+  private final Runnable afterSkipping;
   private final String table;
   private final String partitionKey;
 
@@ -33,7 +34,13 @@ final class BatchParser implements ItemParser {
   /** Whether the innermost array or object has had no element yet. */
   private boolean atStart;
 
-  BatchParser(InputStream in, String table, String partitionKey) {
+  /**
+   * Creates a parser.
+   *
+   * @param afterSkipping runs after each request for another table
+   */
+  BatchParser(InputStream in, String table, String partitionKey, Runnable afterSkipping) {
+    this.afterSkipping = afterSkipping;
     json = new JsonSplitter(in);
     this.table = table;
     this.partitionKey = partitionKey;
@@ -41,7 +48,7 @@ final class BatchParser implements ItemParser {
 
   /** Returns the tables of a file, with the line where each first appears. */
   static Map<String, Long> tablesOf(InputStream in, Runnable afterRequest) throws IOException {
-    BatchParser parser = new BatchParser(in, "", "");
+    BatchParser parser = new BatchParser(in, "", "", afterRequest);
     try {
       while (parser.moveToRequest()) {
         parser.json.value();
@@ -61,6 +68,7 @@ final class BatchParser implements ItemParser {
         long line = line();
         return () -> AnyJsonParser.decode(request, line, partitionKey);
       }
+      afterSkipping.run();
     }
     if (!tables.containsKey(table)) {
       throw new IllegalArgumentException(

@@ -40,7 +40,7 @@ abstract class FileItems implements ItemSource.Items {
     this.compression = compression;
   }
 
-  abstract ItemParser createParser(InputStream uncompressed) throws IOException;
+  abstract ItemParser createParser(FileInput uncompressed) throws IOException;
 
   /** Throws if the table cannot hold the item. */
   abstract void validate(StoredItem item);

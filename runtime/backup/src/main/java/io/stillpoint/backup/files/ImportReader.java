@@ -154,7 +154,7 @@ public final class ImportReader implements ItemSource {
             md5);
     return new FileItems(file.key(), raw, format.compressionOf(file.key())) {
       @Override
-      ItemParser createParser(InputStream uncompressed) throws IOException {
+      ItemParser createParser(FileInput uncompressed) throws IOException {
         // The files of an export, and an operator's, say by their names what they are.
         boolean byName = format.type() == FileFormat.DYNAMODB_JSON && (local || file.md5() != null);
         boolean anyLayout = local && file.md5() == null;
@@ -163,7 +163,9 @@ public final class ImportReader implements ItemSource {
           case CSV -> new CsvParser(in, format, table);
           case ION -> new IonParser(in);
           case DYNAMODB_JSON ->
-              anyLayout ? AnyJsonParser.of(in, table) : JsonLinesParser.validating(in);
+              anyLayout
+                  ? AnyJsonParser.of(in, table, uncompressed::beginRecord)
+                  : JsonLinesParser.validating(in);
         };
       }
 

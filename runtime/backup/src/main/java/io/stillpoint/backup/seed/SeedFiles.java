@@ -4,11 +4,11 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.stillpoint.backup.files.AmazonManifests;
 import io.stillpoint.backup.files.JsonFile;
 import io.stillpoint.backup.files.JsonLayout;
-import io.stillpoint.backup.seed.definition.Budget;
 import io.stillpoint.backup.seed.definition.Definition;
 import io.stillpoint.backup.seed.definition.DefinitionReader;
 import io.stillpoint.backup.seed.definition.Parameters;
 import io.stillpoint.backup.seed.definition.Place;
+import io.stillpoint.backup.seed.definition.SeedLimit;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.DirectoryStore;
 import io.stillpoint.engine.admin.AdminException;
@@ -65,7 +65,7 @@ final class SeedFiles {
   /** The real paths of the folders being walked, which reveal a circular link. */
   private final Set<Path> openFolders = new HashSet<>();
 
-  private final Budget kept = new Budget();
+  private final SeedLimit kept = new SeedLimit();
 
   /** The path whose visit began last. */
   private Path current = Path.of("");

@@ -41,7 +41,7 @@ import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.deployment.signed.SavedWithdrawals;
-import io.stillpoint.engine.item.evaluation.Evaluator;
+import io.stillpoint.engine.item.evaluation.ItemEvaluator;
 import io.stillpoint.engine.item.write.DeleteAction;
 import io.stillpoint.engine.item.write.ItemAction;
 import io.stillpoint.engine.item.write.ItemWriter;
@@ -126,7 +126,8 @@ class ArchiverTest {
   private final ItemWriter writer =
       new ItemWriter(
           new TableAccess(backends, tables, ForkJoinPool.commonPool()),
-          new WriteCommitter(ForkJoinPool.commonPool(), Evaluator.on(ForkJoinPool.commonPool())));
+          new WriteCommitter(
+              ForkJoinPool.commonPool(), ItemEvaluator.on(ForkJoinPool.commonPool())));
   private final Map<Integer, Map<String, AttributeValue>> items = new HashMap<>();
 
   private final TableWatcher watcher =

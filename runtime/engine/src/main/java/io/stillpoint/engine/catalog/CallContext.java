@@ -14,8 +14,6 @@ import java.util.function.Consumer;
  * that the guard stays. Immutable; only one thread at a time may use the {@link #memory}.
  */
 public final class CallContext {
-  /** Background work sends no response. A reservation of this budget cannot grow. */
-  private static final MemoryBudget NO_RESPONSES = MemoryBudget.forResponses(0);
 
   private final String account;
   private final Deadline deadline;
@@ -53,11 +51,12 @@ public final class CallContext {
 
   /**
    * Creates a context that may use all tables of an account, for the server's own work or an
-   * operator's command. {@code ArchitectureTest} lists the classes that may call this.
+   * operator's command. {@code ArchitectureTest} lists the classes that may call this. Its
+   * reservation cannot grow.
    */
   public static CallContext forBackground(String account, Deadline deadline) {
     return new CallContext(
-        account, deadline, table -> {}, RequestTimer.OFF, NO_RESPONSES.newReservation());
+        account, deadline, table -> {}, RequestTimer.OFF, MemoryBudget.NONE.newReservation());
   }
 
   /** Returns the account in which table names are resolved. */

@@ -49,7 +49,6 @@ public final class TableAccess {
    *     by the caller
    */
   public TableAccess(BackendDirectory backends, TableDirectory tables, Executor workers) {
-
     this.backends = backends;
     this.tables = tables;
     this.workers = workers;

@@ -48,7 +48,6 @@ public final class TableDirectory {
   private final RegistryCache registrations;
   private final WriteBarrier writeBarrier;
   private final WriteNotices notices;
-
   private final Map<Name, Route> routes = new ConcurrentHashMap<>();
 
   private record Name(String account, String table) {

@@ -24,7 +24,7 @@ final class WriteMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.ofEngine("retries after an unknown outcome", WITHOUT_PROOF, "DDB-12/sent-once")
-            .edit(COMMIT, RESOLVE, "if (conflicts++ == 0) { return attempt(); } " + RESOLVE),
+            .edit(COMMIT, RESOLVE, "if (conflicts++ == 0) { return attempt(plan()); } " + RESOLVE),
         Mutant.ofEngine(
                 "repeats an applied write after an unknown outcome", PROVED, "DDB-12/proved")
             .edit(
@@ -53,7 +53,10 @@ final class WriteMutants {
                 "evaluates every combined write against the stored item",
                 OWN_RESULTS,
                 "DDB-11/combined-order")
-            .edit(PLAN, "evaluate(write, net.newImage())", "evaluate(write, net.oldImage())"),
+            .edit(
+                PLAN,
+                "evaluate(write, net.newImage(), deadline)",
+                "evaluate(write, net.oldImage(), deadline)"),
         Mutant.ofEngine(
                 "reports a failed condition before the commit",
                 COMBINING + "holdsFailedConditionUntilCommit",
@@ -77,7 +80,7 @@ final class WriteMutants {
             .edit(
                 COMMIT,
                 "conflicts++;",
-                "if (combined.hasSeveralMembers()) { return attempt().thenApply(next -> plan); }"),
+                "if (combined.hasSeveralMembers()) { return attempt(plan()).thenApply(next -> plan); }"),
         Mutant.ofEngine(
                 "splits a combined write after an unknown outcome",
                 COMBINING + "returns500ToAllAfterUnknownOutcome",

@@ -50,6 +50,9 @@ public final class MemoryBudget {
   /** Short, because a waiting request holds a bulkhead permit that small requests could use. */
   private static final Duration MAX_WAIT = Duration.ofMillis(500);
 
+  /** A budget whose reservations cannot grow. */
+  public static final MemoryBudget NONE = new MemoryBudget("Requests", 0, null);
+
   private final String label;
   private final long capacity;
   private final AtomicLong reserved = new AtomicLong();
@@ -84,19 +87,6 @@ public final class MemoryBudget {
   }
 
   /**
-   * Returns each account's response budget, of one eighth of the maximum heap. Together the
-   * accounts get only an eighth more than that. Every query needs a reservation, so those of one
-   * account must not be able to use all up.
-   */
-  public static Function<String, MemoryBudget> forResponsesByAccount() {
-    long share = Runtime.getRuntime().maxMemory() / RESPONSE_HEAP_DIVISOR;
-    MemoryBudget whole = forResponses(share + share / 8);
-    Map<String, MemoryBudget> shares = new ConcurrentHashMap<>();
-    return account ->
-        shares.computeIfAbsent(account, first -> new MemoryBudget(whole.label, share, whole));
-  }
-
-  /**
    * Creates a budget for requests, which count from parsing until their response is ready.
    *
    * @param capacity in bytes
@@ -110,10 +100,23 @@ public final class MemoryBudget {
     return forRequests(Runtime.getRuntime().maxMemory() / REQUEST_HEAP_DIVISOR);
   }
 
-  /** Creates a budget of one quarter of the maximum heap for the stored items that writes read. */
+  /**
+   * Creates a budget of one quarter of the maximum heap for the items that writes read and store.
+   */
   public static MemoryBudget forWrites() {
     return new MemoryBudget(
         "Writes", Runtime.getRuntime().maxMemory() / REQUEST_HEAP_DIVISOR, null);
+  }
+
+  /**
+   * Returns a budget of this size for each account. All accounts together get only an eighth more,
+   * which is thus left for the others while one account uses up its own.
+   */
+  public Function<String, MemoryBudget> byAccount() {
+    MemoryBudget all = new MemoryBudget(label, capacity + capacity / 8, null);
+    Map<String, MemoryBudget> shares = new ConcurrentHashMap<>();
+    return account ->
+        shares.computeIfAbsent(account, first -> new MemoryBudget(label, capacity, all));
   }
 
   /** Returns an empty reservation for one request or response. */

@@ -22,7 +22,7 @@ class MemoryBudgetTest {
 
   @Test
   void leavesMemoryForOtherAccounts() {
-    Function<String, MemoryBudget> budgets = MemoryBudget.forResponsesByAccount();
+    Function<String, MemoryBudget> budgets = memory.byAccount();
     MemoryBudget.Reservation first = budgets.apply("a").newReservation();
     MemoryBudget.Reservation second = budgets.apply("b").newReservation();
     first.growUpTo(Long.MAX_VALUE);

@@ -26,13 +26,13 @@ public record DefinitionReader(Parameters parameters, Consumer<String> notes) {
     boolean json =
         name.matches("(?i).*\\.json")
             || (!name.matches("(?i).*\\.ya?ml") && text.stripLeading().startsWith("{"));
-    Budget budget = new Budget();
+    SeedLimit limit = new SeedLimit();
     List<Node> documents =
-        json ? JsonNodes.parse(file, text, budget) : YamlNodes.parse(file, text, budget);
+        json ? JsonNodes.parse(file, text, limit) : YamlNodes.parse(file, text, limit);
     if (documents.isEmpty()) {
       notes.accept(new Place(file, 1).skipped("the file", "it is empty"));
     }
-    return documents.stream().flatMap(document -> tables(name, document, budget).stream()).toList();
+    return documents.stream().flatMap(document -> tables(name, document, limit).stream()).toList();
   }
 
   private static String readText(Path file) throws IOException {
@@ -46,15 +46,15 @@ public record DefinitionReader(Parameters parameters, Consumer<String> notes) {
     }
   }
 
-  private List<Definition> tables(String fileName, Node document, Budget budget) {
+  private List<Definition> tables(String fileName, Node document, SeedLimit limit) {
     String id = fileName.replaceFirst("(\\.table)?\\.\\w+$", "");
     if (document.has("Type") && document.has("Properties")) {
       // One resource, copied out of its template.
       Node empty = new Node.Absent(document.place());
-      return tables(fileName, empty.with("Resources", empty.with(id, document)), budget);
+      return tables(fileName, empty.with("Resources", empty.with(id, document)), limit);
     } else if (document.has("Resources")) {
       parameters.declare(document.get("Parameters").members().keySet());
-      List<Definition> tables = new Template(document, parameters, notes, budget).tables();
+      List<Definition> tables = new Template(document, parameters, notes, limit).tables();
       if (tables.isEmpty()) {
         notes.accept(document.place().skipped("the template", "it creates no table"));
       }

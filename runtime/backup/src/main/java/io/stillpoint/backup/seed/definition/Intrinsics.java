@@ -24,11 +24,11 @@ final class Intrinsics {
 
   private final Node template;
   private final Parameters parameters;
-  private final Budget budget;
+  private final SeedLimit limit;
   private int depth;
 
-  Intrinsics(Node template, Parameters parameters, Budget budget) {
-    this.budget = budget;
+  Intrinsics(Node template, Parameters parameters, SeedLimit limit) {
+    this.limit = limit;
     this.template = template;
     this.parameters = parameters;
   }
@@ -36,7 +36,7 @@ final class Intrinsics {
   /**
    * Replaces each function in a value with its result, or with {@link Node.Unresolved}.
    *
-   * @throws DefinitionException if the budget is used up
+   * @throws DefinitionException if the limit is used up
    */
   Node evaluate(Node node) {
     Node value = resolve(node);
@@ -44,7 +44,7 @@ final class Intrinsics {
         value instanceof Node.Unresolved unresolved
             ? unresolved.reason()
             : value instanceof Node.Text ? value.text() : "";
-    budget.charge(node.place(), text.length(), TOO_MANY);
+    limit.charge(node.place(), text.length(), TOO_MANY);
     return value;
   }
 
@@ -215,7 +215,7 @@ final class Intrinsics {
     requireShort(text.text().length(), text);
     List<Node> parts =
         Stream.of(text.text().split(separator, -1)).map(part -> result(text, part)).toList();
-    parts.forEach(part -> budget.charge(part.place(), 0, TOO_MANY));
+    parts.forEach(part -> limit.charge(part.place(), 0, TOO_MANY));
     return new Node.Sequence(text.place(), parts);
   }
 

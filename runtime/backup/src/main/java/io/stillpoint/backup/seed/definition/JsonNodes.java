@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 
 /** Parses JSON into nodes. A YAML parser would reject JSON that is indented with tabs. */
-record JsonNodes(Path file, JsonParser parser, Budget budget) {
+record JsonNodes(Path file, JsonParser parser, SeedLimit limit) {
   /** Returns the documents of a file. */
-  static List<Node> parse(Path file, String text, Budget budget) throws IOException {
+  static List<Node> parse(Path file, String text, SeedLimit limit) throws IOException {
     try (JsonParser parser = JsonLayout.parsers().createParser(text)) {
-      JsonNodes reader = new JsonNodes(file, parser, budget);
+      JsonNodes reader = new JsonNodes(file, parser, limit);
       List<Node> documents = new ArrayList<>();
       while (parser.nextToken() != null) {
         documents.add(reader.value(reader.place()));
@@ -29,7 +29,7 @@ record JsonNodes(Path file, JsonParser parser, Budget budget) {
   }
 
   private Node value(Place place) throws IOException {
-    budget.charge(place, parser.getTextLength(), "the file has too many values");
+    limit.charge(place, parser.getTextLength(), "the file has too many values");
     return switch (parser.currentToken()) {
       case START_OBJECT -> object(place);
       case START_ARRAY -> array(place);

@@ -16,11 +16,11 @@ final class Template {
   private final Consumer<String> notes;
   private final Intrinsics intrinsics;
 
-  Template(Node root, Parameters parameters, Consumer<String> notes, Budget budget) {
+  Template(Node root, Parameters parameters, Consumer<String> notes, SeedLimit limit) {
     this.root = root;
     region = parameters.region();
     this.notes = notes;
-    intrinsics = new Intrinsics(root, parameters, budget);
+    intrinsics = new Intrinsics(root, parameters, limit);
   }
 
   static boolean isTable(Node resource) {

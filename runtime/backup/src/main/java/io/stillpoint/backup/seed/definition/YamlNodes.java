@@ -31,20 +31,20 @@ final class YamlNodes {
   private static final String TOO_MANY = "the aliases are circular, or expand to too many values";
 
   private final Path file;
-  private final Budget budget;
+  private final SeedLimit limit;
 
-  private YamlNodes(Path file, Budget budget) {
+  private YamlNodes(Path file, SeedLimit limit) {
     this.file = file;
-    this.budget = budget;
+    this.limit = limit;
   }
 
   /** Returns the documents of a file. */
-  static List<Node> parse(Path file, String text, Budget budget) {
+  static List<Node> parse(Path file, String text, SeedLimit limit) {
     LoaderOptions options = new LoaderOptions();
     options.setNestingDepthLimit(Node.MAX_DEPTH);
     // What matters is how far the aliases expand, which convert() limits.
     options.setMaxAliasesForCollections(Integer.MAX_VALUE);
-    YamlNodes reader = new YamlNodes(file, budget);
+    YamlNodes reader = new YamlNodes(file, limit);
     StreamReader input = new StreamReader(text);
     try {
       Composer composer =
@@ -75,7 +75,7 @@ final class YamlNodes {
             event instanceof ScalarEvent scalar
                 ? scalar.getTag()
                 : event instanceof CollectionStartEvent start ? start.getTag() : null;
-        budget.charge(
+        limit.charge(
             place(event.getStartMark()),
             tag == null ? 0 : tag.length(),
             "the file has too many values");
@@ -94,7 +94,7 @@ final class YamlNodes {
     }
     String tag = yaml.getTag().getValue();
     String text = yaml instanceof ScalarNode scalar ? scalar.getValue() : "";
-    budget.charge(place, text.length() + (tag.startsWith("!") ? tag.length() : 0), TOO_MANY);
+    limit.charge(place, text.length() + (tag.startsWith("!") ? tag.length() : 0), TOO_MANY);
     Node value;
     if (yaml instanceof MappingNode mapping) {
       value = new Node.Mapping(place, members(mapping, depth + 1));

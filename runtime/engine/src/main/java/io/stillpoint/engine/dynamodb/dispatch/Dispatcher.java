@@ -85,12 +85,11 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
   private final Authorizer authorizer;
   private final RequestListener listener;
   private final SlowRequestLog slowLog;
-
   private final Quotas quotas;
   private final OperationRegistry operations;
   private final AdmissionController admission;
   private final Duration timeout;
-  private final MemoryBudget requestBudget;
+  private final Function<String, MemoryBudget> requestBudgets;
   private final Function<String, MemoryBudget> responseBudgets;
   private final Executor workers;
   private final WorkerPool admissionPool =
@@ -106,6 +105,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
    *
    * @param home supplies the name of the home instance
    * @param timeout the time allowed for a call, from its admission
+   * @param requestBudgets returns an account's budget for parsed requests
    * @param responseBudgets returns an account's budget for responses
    */
   public Dispatcher(
@@ -119,19 +119,18 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       TableAccess access,
       Supplier<String> home,
       Duration timeout,
-      MemoryBudget requestBudget,
+      Function<String, MemoryBudget> requestBudgets,
       Function<String, MemoryBudget> responseBudgets) {
     this.authenticator = authenticator;
     this.authorizer = authorizer;
     this.listener = listener;
     this.slowLog = slowLog;
-
     this.quotas = quotas;
     this.operations = operations;
     admission = new AdmissionController(backends, access, home, admissionPool);
     workers = access.workers();
     this.timeout = timeout;
-    this.requestBudget = requestBudget;
+    this.requestBudgets = requestBudgets;
     this.responseBudgets = responseBudgets;
   }
 
@@ -163,13 +162,15 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
   /** Tracks one request from its arrival to its response. */
   private final class InFlightRequest {
     private final Consumer<Response> reply;
-    private final MemoryBudget.Reservation memory = requestBudget.newReservation();
-
     private final long startNanos = System.nanoTime();
     private final RequestTimer timer = slowLog.newTimer();
     private final @Nullable Envelope envelope;
     private final @Nullable String coding;
     private Request request;
+
+    /** Covers the parsed request. Empty until the account is known. */
+    private MemoryBudget.Reservation memory = MemoryBudget.NONE.newReservation();
+
     private Json.@Nullable Obj json;
     private @Nullable Call call;
     private @Nullable List<Bulkhead.Permit> permits;
@@ -211,6 +212,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
         if (envelope != null) {
           envelope.onAuthenticated();
         }
+        memory = requestBudgets.apply(account()).newReservation();
         withinRate = quotas.tryCountRequest(account());
       } catch (Throwable e) {
         reject(e);
@@ -253,7 +255,6 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       Operation operation = operations.get(request.operation());
       Json.Obj body = JsonReader.parse(plainBody(), memory);
       json = body;
-
       return operation.parse(request.caller(), body);
     }
 

@@ -102,7 +102,10 @@ public final class FairPool implements AutoCloseable {
     return threads.isClosed();
   }
 
-  /** Rejects new tasks. Waiting ones still run, and must check {@link #isClosed} and fail fast. */
+  /**
+   * Rejects new tasks. Waiting ones still run, and must either check {@link #isClosed} or stop at a
+   * deadline.
+   */
   @Override
   public void close() {
     threads.close();

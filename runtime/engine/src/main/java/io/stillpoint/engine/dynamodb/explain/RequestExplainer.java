@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -46,13 +47,15 @@ public final class RequestExplainer {
 
   private final OperationRegistry operations;
   private final Authorizer authorizer;
-  private final MemoryBudget requestBudget;
+  private final Function<String, MemoryBudget> requestBudgets;
 
   public RequestExplainer(
-      OperationRegistry operations, Authorizer authorizer, MemoryBudget requestBudget) {
+      OperationRegistry operations,
+      Authorizer authorizer,
+      Function<String, MemoryBudget> requestBudgets) {
     this.operations = operations;
     this.authorizer = authorizer;
-    this.requestBudget = requestBudget;
+    this.requestBudgets = requestBudgets;
   }
 
   /**
@@ -63,7 +66,8 @@ public final class RequestExplainer {
    */
   public Explanation explain(
       Caller caller, Optional<String> operationName, String json, Deadline deadline) {
-    try (MemoryBudget.Reservation memory = requestBudget.newReservation()) {
+    try (MemoryBudget.Reservation memory =
+        requestBudgets.apply(caller.account()).newReservation()) {
       Json.Obj body = JsonReader.parse(Bytes.utf8(json), memory);
       String name =
           operationName.map(RequestExplainer::named).orElseGet(() -> inferred(body)).apiName();

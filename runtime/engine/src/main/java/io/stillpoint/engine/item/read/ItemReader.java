@@ -13,7 +13,7 @@ import io.stillpoint.engine.backend.FanOut;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
-import io.stillpoint.engine.item.evaluation.Evaluator;
+import io.stillpoint.engine.item.evaluation.ItemEvaluator;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.ThrottledException;
 import io.stillpoint.protocol.error.TransactionCanceledException;
@@ -53,7 +53,7 @@ public final class ItemReader {
   private static final int SMALL_ITEM_BYTES = 16 * 1024;
 
   private final TableAccess access;
-  private final Evaluator evaluator;
+  private final ItemEvaluator evaluator;
   private final ReadMeter meter;
   private final ReadOffloader offloader;
   private final KeyReadLimiter limiter;
@@ -61,7 +61,7 @@ public final class ItemReader {
 
   public ItemReader(
       TableAccess access,
-      Evaluator evaluator,
+      ItemEvaluator evaluator,
       ReadMeter meter,
       KeyReadLimiter limiter,
       FanOut fanOut) {

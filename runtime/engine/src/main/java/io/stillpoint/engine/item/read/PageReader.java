@@ -11,7 +11,7 @@ import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.item.evaluation.Evaluator;
+import io.stillpoint.engine.item.evaluation.ItemEvaluator;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.support.concurrent.Stages;
@@ -36,13 +36,17 @@ final class PageReader {
   private final PageSpec spec;
   private final StorageEngine storage;
   private final ReadOffloader offloader;
-  private final Evaluator evaluator;
+  private final ItemEvaluator evaluator;
   private final KeyReadLimiter limiter;
   private final List<ReadItem> items = new ArrayList<>();
   private final List<Long> fetchedSizes = new ArrayList<>();
 
   @SuppressWarnings("NullAway.Init") // Set by read(), which is called once and calls the rest.
   private PageBounds bounds;
+
+  /** The request's deadline, which limits evaluation. A backend read may have an earlier one. */
+  @SuppressWarnings("NullAway.Init") // Set by read() too.
+  private Deadline requestDeadline;
 
   private boolean readsValues;
   private boolean sawLargeItem;
@@ -59,7 +63,7 @@ final class PageReader {
       PageSpec spec,
       StorageEngine storage,
       ReadOffloader offloader,
-      Evaluator evaluator,
+      ItemEvaluator evaluator,
       KeyReadLimiter limiter) {
     this.evaluator = evaluator;
     this.source = source;
@@ -75,6 +79,7 @@ final class PageReader {
   /** Reads from the start of a range until the page is full. A null range yields an empty page. */
   CompletionStage<ItemPage> read(
       @Nullable KeyRange range, MemoryBudget.Reservation memory, Deadline deadline) {
+    requestDeadline = deadline;
     bounds = new PageBounds(spec.limit(), readsValues ? memory : null);
     remaining = range;
     KeyRange.Segment segment = range == null ? null : range.segment();
@@ -190,9 +195,8 @@ final class PageReader {
                   ? fetchAndAdvance(page, kept, deadline)
                   : evaluate(
                       kept,
-                      deadline,
                       () -> {
-                        addEntries(kept, deadline);
+                        addEntries(kept);
                         return advance(page);
                       });
             });
@@ -205,14 +209,13 @@ final class PageReader {
             fetched ->
                 fetched.isEmpty()
                     ? Stages.completed(false)
-                    : evaluate(fetched, deadline, () -> addFetched(page, kept, fetched, deadline)));
+                    : evaluate(fetched, () -> addFetched(page, kept, fetched)));
   }
 
-  private CompletionStage<Boolean> evaluate(
-      List<Entry> entries, Deadline deadline, Supplier<Boolean> step) {
+  private CompletionStage<Boolean> evaluate(List<Entry> entries, Supplier<Boolean> step) {
     String account = source.table().definition().account();
     return evaluator.run(
-        account, deadline, ReadOffloader.storedBytes(entries), selection.weight(), step);
+        account, requestDeadline, ReadOffloader.storedBytes(entries), selection.weight(), step);
   }
 
   private static Deadline halfway(Deadline deadline) {
@@ -220,8 +223,8 @@ final class PageReader {
   }
 
   /** Adds the items of the first entries, and returns whether to read on after those. */
-  private boolean addFetched(Page page, List<Entry> kept, List<Entry> fetched, Deadline deadline) {
-    Deadline halfway = halfway(deadline);
+  private boolean addFetched(Page page, List<Entry> kept, List<Entry> fetched) {
+    Deadline halfway = halfway(requestDeadline);
     List<Entry> entries = kept.subList(0, fetched.size());
     Page covered = entries.size() == kept.size() ? page : new Page(entries, true);
     List<FetchedPage.Row> rows =
@@ -229,7 +232,7 @@ final class PageReader {
     for (int i = 0; i < rows.size() && !bounds.isFull(); i++) {
       FetchedPage.Row row = rows.get(i);
       fetchedSizes.add(row.item().size());
-      add(row.entry(), row.item(), EntryHeader.read(row.entry().value()).size(), deadline);
+      add(row.entry(), row.item(), EntryHeader.read(row.entry().value()).size());
       endIfSlow(halfway);
     }
     return advance(covered);
@@ -268,11 +271,11 @@ final class PageReader {
         last.key().next(), ((KeyRange.OfSpace) requireNonNull(range)).segment());
   }
 
-  private void addEntries(List<Entry> entries, Deadline deadline) {
-    Deadline halfway = halfway(deadline);
+  private void addEntries(List<Entry> entries) {
+    Deadline halfway = halfway(requestDeadline);
     for (int i = 0; i < entries.size() && !bounds.isFull(); i++) {
       StoredItem item = source.item(entries.get(i));
-      add(entries.get(i), item, item.size(), deadline);
+      add(entries.get(i), item, item.size());
       endIfSlow(halfway);
     }
   }
@@ -284,7 +287,7 @@ final class PageReader {
     }
   }
 
-  private void add(Entry entry, StoredItem item, long entrySize, Deadline deadline) {
+  private void add(Entry entry, StoredItem item, long entrySize) {
     last = entry;
     // Bound the page by item size: a page of tiny index entries could otherwise fetch gigabytes.
     boolean large = item.size() >= PageCharge.LARGE_ITEM_BYTES;
@@ -297,10 +300,10 @@ final class PageReader {
         storedBytes);
     scannedBytes += entrySize;
     if (selection.filter() == null
-        || selection.filter().test(item.attributes(filterAttributes), deadline)) {
+        || selection.filter().test(item.attributes(filterAttributes), requestDeadline)) {
       count++;
       if (!selection.countOnly()) {
-        items.add(ReadItem.of(item, selection.projection(), deadline));
+        items.add(ReadItem.of(item, selection.projection(), requestDeadline));
       }
     }
   }

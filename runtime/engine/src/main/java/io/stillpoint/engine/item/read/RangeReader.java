@@ -12,7 +12,7 @@ import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.index.IndexKeys;
-import io.stillpoint.engine.item.evaluation.Evaluator;
+import io.stillpoint.engine.item.evaluation.ItemEvaluator;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.key.SortKeyLayout;
@@ -38,14 +38,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RangeReader {
   private final TableAccess access;
-  private final Evaluator evaluator;
+  private final ItemEvaluator evaluator;
   private final ReadMeter meter;
   private final ReadOffloader offloader;
   private final KeyReadLimiter limiter;
   private final SearchQueue searches = new SearchQueue();
 
   public RangeReader(
-      TableAccess access, Evaluator evaluator, ReadMeter meter, KeyReadLimiter limiter) {
+      TableAccess access, ItemEvaluator evaluator, ReadMeter meter, KeyReadLimiter limiter) {
     this.evaluator = evaluator;
     this.meter = meter;
     this.limiter = limiter;

@@ -51,6 +51,10 @@ final class CombinedWrite {
     return members.get(0);
   }
 
+  String account() {
+    return writes.get(0).table().definition().account();
+  }
+
   boolean hasSeveralMembers() {
     return members.size() > 1;
   }

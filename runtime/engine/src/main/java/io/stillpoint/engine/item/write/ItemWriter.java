@@ -106,7 +106,6 @@ public final class ItemWriter {
 
   /** One call of {@link #writeBatch}. */
   private final class BatchWrite {
-
     private final int totalActions;
     private final boolean wantsOld;
     private final BiConsumer<TableRef, WriteResult> onApplied;
@@ -118,7 +117,6 @@ public final class ItemWriter {
         boolean wantsOld,
         BiConsumer<TableRef, WriteResult> onApplied,
         CallContext context) {
-
       this.totalActions = totalActions;
       this.wantsOld = wantsOld;
       this.onApplied = onApplied;

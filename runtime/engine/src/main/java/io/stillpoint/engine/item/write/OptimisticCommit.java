@@ -16,8 +16,9 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableRevision;
-import io.stillpoint.engine.item.evaluation.Evaluator;
+import io.stillpoint.engine.item.evaluation.ItemEvaluator;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.expression.EvaluationTimeoutException;
 import io.stillpoint.protocol.expression.Weighted;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.support.concurrent.Stages;
@@ -52,7 +53,7 @@ final class OptimisticCommit {
   private final CombinedWrite combined;
   private final KeyQueues queues;
   private final Executor workers;
-  private final Evaluator evaluator;
+  private final ItemEvaluator evaluator;
   private final MemoryBudget.Reservation memory;
   private final StorageEngine storage;
 
@@ -72,6 +73,9 @@ final class OptimisticCommit {
 
   private int conflicts;
 
+  /** The positions of the items that the latest conflict has changed. */
+  private Set<Integer> contended = Set.of();
+
   /** What the stored items and the current plan need, in bytes. */
   private long heapBytes;
 
@@ -83,7 +87,7 @@ final class OptimisticCommit {
       CombinedWrite combined,
       KeyQueues queues,
       Executor workers,
-      Evaluator evaluator,
+      ItemEvaluator evaluator,
       MemoryBudget.Reservation memory) {
     this.evaluator = evaluator;
     this.memory = memory;
@@ -117,6 +121,13 @@ final class OptimisticCommit {
             });
   }
 
+  /** Returns the failure to report. If time ran out during a retry, the conflicts are the cause. */
+  Throwable explain(Throwable failure) {
+    return Stages.unwrap(failure) instanceof EvaluationTimeoutException && !contended.isEmpty()
+        ? new WriteConflictException(contended)
+        : failure;
+  }
+
   /** Reads many items in parts, to give up before they exhaust the heap. */
   private CompletionStage<List<Entry>> readWithinBudget(List<ItemWrite> writes) {
     int limit = combined.first().keysPerRead;
@@ -143,27 +154,29 @@ final class OptimisticCommit {
                     : Stages.completed(found));
   }
 
-  /**
-   * Reserves the heap for evaluating writes to stored items, of which some may be null.
-   *
-   * @throws LimitExceededException if there are several, and they exceed the whole budget
-   * @throws ServiceException SERVICE_UNAVAILABLE if other writes are using the memory
-   */
+  /** Reserves the heap for evaluating writes to stored items, of which some may be null. */
   private void reserve(List<Entry> items) {
-    heapBytes = 0;
+    long bytes = 0;
     for (Entry item : items) {
-      heapBytes += item == null ? 0 : WritePlan.heapBytes(item.value());
+      bytes += item == null ? 0 : WritePlan.heapBytes(item.value());
     }
-    if (items.size() > 1 && memory.exceedsBudget(heapBytes)) {
-      throw new LimitExceededException(
-          "The stored items need more than the memory available to writes. Write fewer items at"
-              + " once, or give the server a larger heap.");
-    }
-    memory.cover(heapBytes);
+    heapBytes = 0;
+    charge(bytes);
   }
 
+  /**
+   * Adds bytes to the reservation.
+   *
+   * @throws LimitExceededException if there are several writes, and they exceed the whole budget
+   * @throws ServiceException SERVICE_UNAVAILABLE if other writes are using the memory
+   */
   private void charge(long bytes) {
     heapBytes += bytes;
+    if (combined.writes().size() > 1 && memory.exceedsBudget(heapBytes)) {
+      throw new LimitExceededException(
+          "The items need more than the memory available to writes. Write fewer items at once, or"
+              + " give the server a larger heap.");
+    }
     memory.cover(heapBytes);
   }
 
@@ -196,17 +209,19 @@ final class OptimisticCommit {
 
   private CompletionStage<WritePlan> attemptOnSuitableThread() {
     reserve(stored);
-    if (needsLock()) {
-      return Stages.offload(workers, () -> attempt(plan())).thenCompose(stage -> stage);
-    }
+
     long weight = 0;
     for (ItemWrite write : combined.writes()) {
       weight = Math.max(weight, write.action().weight());
     }
-    String account = firstWrites.get(0).table().definition().account();
+
     return evaluator
-        .run(account, combined.deadline(), bytesToEvaluate(), weight, this::plan)
-        .thenCompose(this::attempt);
+        .run(combined.account(), combined.deadline(), bytesToEvaluate(), weight, this::plan)
+        .thenCompose(
+            plan ->
+                needsLock()
+                    ? Stages.offload(workers, () -> attempt(plan)).thenCompose(stage -> stage)
+                    : attempt(plan));
   }
 
   private boolean needsLock() {
@@ -309,6 +324,7 @@ final class OptimisticCommit {
             : new WriteConflictException(changed);
       }
       if (!changed.isEmpty()) {
+        contended = changed;
         combined.members().forEach(PendingWrite::beginRetry);
       }
       conflicts++;

@@ -5,7 +5,7 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableHandle;
-import io.stillpoint.engine.item.evaluation.Evaluator;
+import io.stillpoint.engine.item.evaluation.ItemEvaluator;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.support.concurrent.ExpiryTimer;
@@ -13,6 +13,7 @@ import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class WriteCommitter {
   private final KeyQueues queues = new KeyQueues();
   private final ExpiryTimer expiry = new ExpiryTimer(this::failExpired);
-  private final MemoryBudget budget = MemoryBudget.forWrites();
+  private final Function<String, MemoryBudget> budgets = MemoryBudget.forWrites().byAccount();
   private final Executor workers;
-  private final Evaluator evaluator;
+  private final ItemEvaluator evaluator;
 
   /**
    * Creates a committer.
@@ -35,7 +36,7 @@ public final class WriteCommitter {
    * @param workers runs work that blocks, and starts the writes that have waited. If it rejects a
    *     task, its exception fails the writes, which were not applied
    */
-  public WriteCommitter(Executor workers, Evaluator evaluator) {
+  public WriteCommitter(Executor workers, ItemEvaluator evaluator) {
     this.evaluator = evaluator;
 
     this.workers = workers;
@@ -112,8 +113,9 @@ public final class WriteCommitter {
    * @param next called after the last commit, whether or not it succeeded
    */
   private void commit(CombinedWrite combined, Runnable next) {
-    MemoryBudget.Reservation memory = budget.newReservation();
-    Stages.call(() -> new OptimisticCommit(combined, queues, workers, evaluator, memory).run())
+    MemoryBudget.Reservation memory = budgets.apply(combined.account()).newReservation();
+    OptimisticCommit commit = new OptimisticCommit(combined, queues, workers, evaluator, memory);
+    Stages.call(commit::run)
         .whenComplete(
             (plan, failure) -> {
               memory.close();
@@ -127,7 +129,7 @@ public final class WriteCommitter {
                 commit(halves.get(0), () -> commit(halves.get(1), next));
               } else {
                 next.run();
-                combined.fail(failure);
+                combined.fail(commit.explain(failure));
               }
             });
   }

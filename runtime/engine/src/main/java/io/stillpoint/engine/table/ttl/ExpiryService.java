@@ -7,7 +7,7 @@ import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.deployment.ServerRegistry;
-import io.stillpoint.engine.item.evaluation.Evaluator;
+import io.stillpoint.engine.item.evaluation.ItemEvaluator;
 import io.stillpoint.engine.item.write.ItemWriter;
 import io.stillpoint.engine.item.write.WriteCommitter;
 import io.stillpoint.engine.job.JobMonitor;
@@ -72,7 +72,7 @@ public final class ExpiryService implements AutoCloseable {
     this.tables = tables;
     this.monitor = monitor;
     access = new TableAccess(backends, tables, workers);
-    writer = new ItemWriter(access, new WriteCommitter(workers, Evaluator.on(workers)));
+    writer = new ItemWriter(access, new WriteCommitter(workers, ItemEvaluator.on(workers)));
     clockCheck = new ClockCheck(backends.clock(), servers);
     poller = watcher.newPoller("ttl", ExpiryService::expiresItems, Task::new);
     monitor.addSource(jobs);

@@ -110,7 +110,7 @@ public final class Server implements AutoCloseable {
             Map.of(),
             timeout,
             clock,
-            requests,
+            account -> requests,
             account -> responses);
     client = new Client(engine.handler());
   }

@@ -22,7 +22,7 @@ import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.changelog.LogRecord;
 import io.stillpoint.engine.changelog.Sequencer;
-import io.stillpoint.engine.item.evaluation.Evaluator;
+import io.stillpoint.engine.item.evaluation.ItemEvaluator;
 import io.stillpoint.engine.item.write.Commits;
 import io.stillpoint.engine.item.write.ItemWriter;
 import io.stillpoint.engine.item.write.Precondition;
@@ -553,7 +553,7 @@ class WriteCombiningTest {
   private ItemWriter writer(Executor workers) {
     return new ItemWriter(
         new TableAccess(server.backends, server.tables),
-        new WriteCommitter(workers, Evaluator.on(workers)));
+        new WriteCommitter(workers, ItemEvaluator.on(workers)));
   }
 
   private static CompletionStage<WriteResult> put(ItemWriter writer, int value, Deadline deadline) {

@@ -1,7 +1,7 @@
 package io.stillpoint.console.web;
 
 /** Who may use a {@link Route}. {@link AccessPolicy#authorize} has the rules. */
-enum Access {
+enum Audience {
   /** Anyone, under any host name, because load balancers use their own. */
   PROBE,
   /** A {@link #READER} or the holder of the {@code metricsToken}, under any host name. */

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Limits the heap that the values of a seed take. Aliases, functions and links can repeat a value
  * any number of times, so each repetition is charged, with its text. Not thread-safe.
  */
-public final class Budget {
+public final class SeedLimit {
   private static final long MAX_BYTES = 64L << 20;
 
   /** A node with its place, and its entry in a map. */
@@ -21,7 +21,7 @@ public final class Budget {
   /**
    * Counts one value.
    *
-   * @param reason what the error says if this value is the first to exceed the budget
+   * @param reason what the error says if this value is the first to exceed the limit
    * @throws DefinitionException from then on
    */
   public void charge(Place place, long characters, String reason) {

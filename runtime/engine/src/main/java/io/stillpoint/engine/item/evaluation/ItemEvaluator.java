@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  *
  * @param threads returns an account's executor, which rejects a task with a 503 error
  */
-public record Evaluator(Function<String, Executor> threads) {
+public record ItemEvaluator(Function<String, Executor> threads) {
   /** Half of all threads. Each can hold 40 MB while it decodes a legal item of tiny values. */
   public static final int THREADS_PER_ACCOUNT =
       (int)
@@ -33,8 +33,8 @@ public record Evaluator(Function<String, Executor> threads) {
   private static final long MAX_INLINE_WORK = 8 * MAX_INLINE_BYTES;
 
   /** Creates an evaluator whose accounts all share one executor. */
-  public static Evaluator on(Executor workers) {
-    return new Evaluator(account -> workers);
+  public static ItemEvaluator on(Executor workers) {
+    return new ItemEvaluator(account -> workers);
   }
 
   /**
