@@ -1,6 +1,7 @@
 // The dialogs that add, change and remove shared instances. Their fields come from what each bundle declares.
 
 import { Form, close } from './dialogs.js';
+import { mayEdit } from './item-dialogs.js';
 import { post, showDialog } from './store.js';
 import { Component, button, el, h, notice } from './ui.js';
 
@@ -60,6 +61,7 @@ class EditInstance extends Component {
       submit: (values) => this.submit(values, backend),
     };
     return h(Form, form,
+      !mayEdit() && el('p.caption', 'For this, sign in with a token from operator:create --edit-items, or use the shell.'),
       el('.fields', { onInput: () => passed && this.setState({ passed: false }) },
         !existing && [
           el('label.field', 'Name', el('input', { name: 'name', required: true, autocomplete: 'off' })),

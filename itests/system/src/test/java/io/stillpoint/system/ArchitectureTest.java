@@ -142,7 +142,8 @@ class ArchitectureTest {
     "TableDirectory.validated, TableDirectory TableFinder",
     "FeatureHost.registration, BackupContext BackupService MigrationContext MigrationPlanner"
         + " MigrationService SeedLoader Seeder TriggerRenewal",
-    "SnapshotSource.open, SnapshotAdmin WriteHandler",
+    "SnapshotSource.open, SnapshotAdmin SnapshotSource",
+    "SnapshotSource.openForBackup, WriteHandler",
     "SnapshotSource.openLogical, SnapshotAdmin WriteHandler",
     "Access.forPart, StatementAccesses"
   })

@@ -137,7 +137,13 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
     }
     return failed.stream()
         .reduce((earlier, later) -> later)
-        .map(last -> "A deletion of a backup failed: " + last.report().problem().operatorText());
+        .map(
+            last ->
+                "A deletion of a backup failed: "
+                    + last.report().problem().operatorText()
+                    + (failed.size() == 1
+                        ? ""
+                        : " job:list shows all " + failed.size() + " that have failed."));
   }
 
   /** Describes the tables whose last job of a kind has failed. */

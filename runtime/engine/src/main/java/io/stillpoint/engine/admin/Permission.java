@@ -12,7 +12,7 @@ public enum Permission {
    * Change items and tables in the web console, let keys and roles do so, and choose the databases
    * and stores that hold them.
    */
-  EDIT_ITEMS("the grant --edit-items, or a server with --dev"),
+  EDIT_ITEMS("the grant --edit-items of operator:create"),
   INSTALL_CODE("the grant --install-code"),
   /** Name any file or secret of the server. No credential has this permission. */
   SERVER_SHELL("a shell on the server's machine"),
@@ -20,7 +20,7 @@ public enum Permission {
    * Swap or restore tables to existing instances. Never stored: it comes with {@link #EDIT_ITEMS},
    * and with a session from {@code console:token}.
    */
-  MOVE_TABLES("the grant --edit-items");
+  MOVE_TABLES("the grant --edit-items of operator:create");
 
   /** What it takes to decide who may read and write items through the API. */
   public static final Set<Permission> ITEM_ACCESS = Set.of(READ_ITEMS, EDIT_ITEMS);
