@@ -21,6 +21,7 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
+import io.stillpoint.engine.item.evaluation.ItemEvaluator;
 import io.stillpoint.engine.item.read.KeyReadLimiter;
 import io.stillpoint.engine.item.read.RangeReader;
 import io.stillpoint.engine.item.read.SearchSpec;
@@ -402,7 +403,8 @@ class VectorIndexTest extends VerifyFixture {
               ServiceException.class,
               () ->
                   Stages.await(
-                      new RangeReader(access, null, null, new KeyReadLimiter())
+                      new RangeReader(
+                              access, ItemEvaluator.on(Runnable::run), null, new KeyReadLimiter())
                           .search(
                               spec,
                               CallContext.forBackground(ACCOUNT, deadline).withMemory(memory))));

@@ -200,6 +200,37 @@ class AmplificationIT {
                 + "]}");
   }
 
+  /** An error has the path of each violation, which begins with the table's name. */
+  @Test
+  void survivesInvalidRequestsUnderLongName() {
+    String writes = join(20_000, ",", i -> "{'PutRequest':{}}");
+    String body = "{'RequestItems':{'" + "x".repeat(3_000_000) + "':[" + writes + "]}}";
+    String response = send(attacker, "BatchWriteItem", body);
+    assertTrue(response.contains("ValidationException") && response.length() < 100_000);
+  }
+
+  @Test
+  void survivesFloodOfVectorSearches() throws Exception {
+    String vector = "[{'N':'1'}]";
+    createTable(
+        attacker,
+        "vectors",
+        index("keys", "KEYS_ONLY")
+            + "],'VectorIndexes':[{'IndexName':'near','VectorAttribute':{'AttributeName':'e'},'Dimensions':1,'DistanceFunction':'COSINE','Projection':{'ProjectionType':'ALL'}}]");
+    String item = "{'TableName':'vectors','Item':{'k':{'N':'%d'},'e':{'L':%s},'l':%s}}";
+    for (int key = 0; key < 2; key++) {
+      assertEquals(
+          "{}",
+          send(
+              attacker, "PutItem", item.formatted(key, vector, Shape.NESTED_LISTS.value(320_000))));
+    }
+    String search =
+        "{'TableName':'vectors','IndexName':'near','TopK':2,'ProjectionExpression':'e,l','SearchVector':"
+            + vector
+            + "}";
+    flood(CLIENTS, "SearchVectors", client -> search);
+  }
+
   /** Sends a request alone, checks what it has cost the server, and returns the response. */
   private static String measure(Amplifier request) {
     long input = load(request, Amplifier.ITEMS) + request.body(0).length();

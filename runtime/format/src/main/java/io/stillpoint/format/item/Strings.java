@@ -53,9 +53,17 @@ public final class Strings {
 
   /** Shortens a name for an error message, which may have to quote it hundreds of times. */
   public static String abbreviate(String name) {
-    return name.length() <= 2 * MAX_QUOTED_CHARACTERS
-        ? name
-        : name.substring(0, name.offsetByCodePoints(0, MAX_QUOTED_CHARACTERS)) + "...";
+    return abbreviate(name, MAX_QUOTED_CHARACTERS);
+  }
+
+  /**
+   * Cuts a text after a number of code points, and marks the cut. Returns a shorter text as it is.
+   */
+  public static String abbreviate(String text, int codePoints) {
+    return text.length() <= codePoints
+            || text.codePointCount(0, Math.min(text.length(), 2 * codePoints + 1)) <= codePoints
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, codePoints)) + "...";
   }
 
   /** Returns whether all surrogates are paired, so that the string can be encoded as UTF-8. */

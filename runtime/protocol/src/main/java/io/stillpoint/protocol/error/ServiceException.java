@@ -1,5 +1,6 @@
 package io.stillpoint.protocol.error;
 
+import io.stillpoint.format.item.Strings;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 public class ServiceException extends RuntimeException implements ClientMessages.Source {
   private static final long serialVersionUID = 1L;
+
+  /** A message can quote a whole request, and is copied to the response and to several logs. */
+  private static final int MAX_MESSAGE_CHARACTERS = 64 * 1024;
 
   private final ErrorType type;
 
@@ -30,9 +34,9 @@ public class ServiceException extends RuntimeException implements ClientMessages
 
   private ServiceException(
       ErrorType type, String message, String clientMessage, @Nullable Throwable cause) {
-    super(Objects.requireNonNull(message, "message"), cause, false, false);
+    super(Strings.abbreviate(message, MAX_MESSAGE_CHARACTERS), cause, false, false);
     this.type = Objects.requireNonNull(type, "type");
-    this.clientMessage = Objects.requireNonNull(clientMessage, "clientMessage");
+    this.clientMessage = Strings.abbreviate(clientMessage, MAX_MESSAGE_CHARACTERS);
   }
 
   /** Creates an internal server error. Clients read its message, and only operators its cause. */

@@ -88,8 +88,11 @@ public final class JsonReader {
 
   private static final int MEMBER_BYTES = 110;
 
-  /** The approximate heap use of one term of an expression or statement, parsed and bound. */
-  private static final int TERM_BYTES = 320;
+  /** The approximate heap use of one term of a parsed statement. */
+  private static final int STATEMENT_TERM_BYTES = 160;
+
+  /** An expression is bound at once, and so needs more. */
+  private static final int EXPRESSION_TERM_BYTES = 320;
 
   /** A longer statement is refused before it is parsed, and the limit for expressions is lower. */
   private static final int MAX_STATEMENT_LENGTH = 8192;
@@ -330,8 +333,9 @@ public final class JsonReader {
     String text = requireWellFormed(parser.getText());
     String member = parser.currentName();
     if (member != null && (member.endsWith("Expression") || member.equals("Statement"))) {
+      int termBytes = member.equals("Statement") ? STATEMENT_TERM_BYTES : EXPRESSION_TERM_BYTES;
       for (int i = 0; i < Math.min(text.length(), MAX_STATEMENT_LENGTH); i++) {
-        charge(",.:[(<=>".indexOf(text.charAt(i)) < 0 ? 0 : TERM_BYTES);
+        charge(",.:[(<=>".indexOf(text.charAt(i)) < 0 ? 0 : termBytes);
       }
     }
     return new Json.Str(text);

@@ -1,5 +1,6 @@
 package io.stillpoint.protocol.validation;
 
+import io.stillpoint.format.item.Strings;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import java.util.ArrayList;
@@ -74,7 +75,11 @@ public final class ConstraintCheck {
       }
     } else if (shape instanceof Shape.MapOf map) {
       for (Map.Entry<String, Json> entry : ((Json.Obj) value).members().entrySet()) {
-        checkChild(path + "." + entry.getKey() + ".member", entry.getValue(), map.value());
+        // The path is copied for each element below it.
+        checkChild(
+            path + "." + Strings.abbreviate(entry.getKey()) + ".member",
+            entry.getValue(),
+            map.value());
       }
     }
   }

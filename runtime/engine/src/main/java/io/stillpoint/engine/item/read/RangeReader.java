@@ -26,6 +26,7 @@ import io.stillpoint.protocol.expression.RangeCondition;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,12 +107,14 @@ public final class RangeReader {
    * search covers, and fails if the time does not suffice.
    */
   public CompletionStage<SearchResult> search(SearchSpec spec, CallContext context) {
+    // Scoring is never a short step, and its filter and projection decode items.
+    Executor scoring = evaluator.threads().apply(context.account());
     VectorSearch search =
-        new VectorSearch(spec, searches, offloader, context.memory(), context.deadline());
+        new VectorSearch(spec, searches, offloader, scoring, context.memory(), context.deadline());
     return access
         .withTable(spec.table(), context, search::run)
         .whenComplete((done, failure) -> search.close())
-        .thenApplyAsync(done -> search.result(), access.workers());
+        .thenApplyAsync(done -> search.result(), scoring);
   }
 
   private ItemPage charge(TableHandle table, ItemPage page, PageSpec spec) {

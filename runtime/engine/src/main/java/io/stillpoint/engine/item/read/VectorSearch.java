@@ -20,6 +20,7 @@ import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,7 @@ final class VectorSearch {
   private final SearchSpec spec;
   private final SearchQueue queue;
   private final ReadOffloader offloader;
+  private final Executor scoring;
   private final MemoryBudget.Reservation memory;
   private final Deadline deadline;
 
@@ -69,8 +71,10 @@ final class VectorSearch {
       SearchSpec spec,
       SearchQueue queue,
       ReadOffloader offloader,
+      Executor scoring,
       MemoryBudget.Reservation memory,
       Deadline deadline) {
+    this.scoring = scoring;
     this.spec = spec;
     this.queue = queue;
     this.offloader = offloader;
@@ -152,7 +156,7 @@ final class VectorSearch {
     KeyRange range = requireNonNull(remaining);
     RangeRequest request =
         new RangeRequest(table, space, range, entries, pageBytes, Fetch.VALUES, true);
-    CompletionStage<?> scored = scoreOnWorker();
+    CompletionStage<?> scored = scoreInBackground();
     // The scoring comes first, so that a stale read cannot hide its failure and skip the page.
     return scored.thenCombine(
         Stages.call(() -> storage.range(request, deadline)),
@@ -169,12 +173,12 @@ final class VectorSearch {
     return unscored.isEmpty() ? spec.vector().length() : unscored.get(0).value().length();
   }
 
-  private CompletionStage<Void> scoreOnWorker() {
+  private CompletionStage<Void> scoreInBackground() {
     List<Entry> entries = unscored;
     unscored = List.of();
     return entries.isEmpty()
         ? CompletableFuture.completedFuture(null)
-        : Stages.call(() -> CompletableFuture.runAsync(() -> score(entries), offloader.workers()));
+        : Stages.call(() -> CompletableFuture.runAsync(() -> score(entries), scoring));
   }
 
   private void score(List<Entry> entries) {
@@ -189,7 +193,8 @@ final class VectorSearch {
   }
 
   /**
-   * Scores the last page and returns the result. Call this on a worker, after {@link #run}.
+   * Scores the last page and returns the result. Call this on the scoring executor, after {@link
+   * #run}.
    *
    * @throws ServiceException if the time ended before the range: VALIDATION if repeating the search
    *     is unlikely to help, and otherwise SERVICE_UNAVAILABLE
