@@ -8,9 +8,9 @@ enum Audience {
   SCRAPER,
   /** Anyone but the pages of another site, which the following constants exclude too. */
   VISITOR,
-  /** Whoever has signed in, or reaches a listener on loopback directly. */
+  /** A user who has signed in, or who reaches a listener on loopback directly. */
   READER,
-  /** Whoever has a session or an operator's token. */
+  /** A user with a session or an operator's token. */
   SIGNED_IN,
   /** Any operator. A session has only the actions of the pages, which the settings limit. */
   REMOTE_SHELL,
@@ -20,8 +20,8 @@ enum Audience {
   TABLE_MOVER,
   /** An administrator who may change plugins. */
   CODE_INSTALLER,
-  /** Whoever may read items, while the item explorer is on. */
+  /** A user who may read items, while the item explorer is on. */
   ITEM_READER,
-  /** Whoever may edit items, while the item explorer is on. */
+  /** A user who may edit items, while the item explorer is on. */
   ITEM_EDITOR
 }

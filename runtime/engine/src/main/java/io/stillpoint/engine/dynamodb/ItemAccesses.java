@@ -53,9 +53,15 @@ public record ItemAccesses(RequestContext shared) {
         .withTableContext(table -> ItemContexts.leadingKeys(table, lookup.keys()));
   }
 
-  /** A scan has no {@code LeadingKeys}, whatever its filter says. */
+  /**
+   * A scan has no {@code LeadingKeys}, whatever its filter says. If it names no attribute, it has
+   * no {@code Attributes} either, and so fails a policy that demands some.
+   */
   public Access scan(PageSpec spec) {
-    return page("Scan", spec).withTableContext(table -> attributes(table, spec, Set.of()));
+    Access scan = page("Scan", spec);
+    return spec.filter() == null && spec.projection() == null
+        ? scan
+        : scan.withTableContext(table -> attributes(table, spec, Set.of()));
   }
 
   /** The start key needs no check, because the reader rejects one outside the queried partition. */
