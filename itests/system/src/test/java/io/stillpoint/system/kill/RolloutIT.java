@@ -252,7 +252,7 @@ class RolloutIT {
     fails(deployment.remote(1, viewer, "setting:set streamShards=2"), "role administrator");
     assertAudited(1, "vic.*setting:set.*denied");
     fails(deployment.remote(1, plain, "backend:rollback acme"), "--install-code");
-    fails(deployment.remote(1, plain, "key:create mine"), "--read-items");
+    fails(deployment.remote(1, plain, "key:create mine"), "--edit-items");
     fails(deployment.remote(1, plain, "operator:revoke ada"), "--install-code");
     fails(deployment.remote(1, plain, "operator:create more --read-items"), "--read-items");
     String reader = deployment.newOperator("rex --role administrator --read-items");
