@@ -233,7 +233,11 @@ class AmplificationIT {
 
   /** Sends a request alone, checks what it has cost the server, and returns the response. */
   private static String measure(Amplifier request) {
-    long input = load(request, Amplifier.ITEMS) + request.body(0).length();
+    load(request, Amplifier.ITEMS);
+    // As stored, numbers have no exponent, and so can be far longer than in the request.
+    String key = "{'TableName':'" + request.table() + "','Key':{'k':{'N':'0'}}}";
+    long input =
+        (long) Amplifier.ITEMS * send(attacker, "GetItem", key).length() + request.body(0).length();
     Map<Long, Usage> before = usage();
     String response = send(attacker, request.operation(), request.body(0));
     long allocated = 0;
@@ -277,12 +281,10 @@ class AmplificationIT {
     return usage;
   }
 
-  /** Stores a request's items, and returns the length of their JSON. */
-  private static long load(Amplifier request, int items) {
+  private static void load(Amplifier request, int items) {
     for (int key = 0; key < items; key++) {
       assertEquals("{}", send(attacker, "PutItem", request.put(key)));
     }
-    return (long) items * request.put(0).length();
   }
 
   /** Sends requests at once, and returns the time until the last response. */

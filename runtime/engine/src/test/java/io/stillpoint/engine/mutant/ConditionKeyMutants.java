@@ -22,7 +22,7 @@ final class ConditionKeyMutants {
         mutant("a read without a projection counts as specific", "declaresReadsByKey")
             .edit(CONTEXTS, "hasProjection ?", "true ?"),
         mutant("a projection is ignored", "declaresReadsByKey")
-            .edit(CONTEXTS, "add(lookup.projection())", "this"),
+            .edit(CONTEXTS, ".add(lookup.projection())", ""),
         mutant("only the first key of a batch counts", "declaresEveryKeyOfBatchesInCanonicalForm")
             .edit(CONTEXTS, "item : items", "item : items.subList(0, 1)"),
         mutant("numbers have exponents", "declaresEveryKeyOfBatchesInCanonicalForm")

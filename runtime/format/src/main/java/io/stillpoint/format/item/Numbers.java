@@ -17,8 +17,11 @@ public final class Numbers {
   /** The smallest exponent in scientific notation. */
   public static final int MIN_EXPONENT = -130;
 
-  /** Longer mantissas are trimmed as text first, because parsing a huge BigDecimal is slow. */
-  private static final int MAX_DIRECT_PARSE_DIGITS = 512;
+  /**
+   * Longer mantissas are trimmed as text first, because BigDecimal takes quadratic time to strip
+   * zeros. A stored 1E125 has 125 of them.
+   */
+  private static final int MAX_DIRECT_PARSE_DIGITS = 64;
 
   private Numbers() {}
 
