@@ -48,6 +48,10 @@ module io.stillpoint.engine {
       io.stillpoint.backup,
       io.stillpoint.migration,
       io.stillpoint.triggers;
+  exports io.stillpoint.engine.deployment.ownership to
+      io.stillpoint.backup,
+      io.stillpoint.migration,
+      io.stillpoint.triggers;
   exports io.stillpoint.engine.deployment.signed to
       io.stillpoint.backup,
       io.stillpoint.triggers;

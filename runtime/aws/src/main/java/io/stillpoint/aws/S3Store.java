@@ -4,6 +4,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.HeapLimit;
+import io.stillpoint.backup.store.ReadableStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -103,7 +104,7 @@ record S3Store(S3Client client, String bucket, String root) implements BackupSto
 
   private <T> T call(String action, String key, Function<String, T> call) {
     try {
-      return call.apply(root + BackupStore.requireInside(key));
+      return call.apply(root + ReadableStore.requireInside(key));
     } catch (SdkException | UncheckedIOException e) {
       boolean rejected = e instanceof S3Exception s3 && !isRetryable(s3);
       throw new BackupException(

@@ -1,15 +1,14 @@
 package io.stillpoint.backup;
 
-import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.config.StoreLocation;
 import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.BackupReader;
-import io.stillpoint.backup.files.Digests;
 import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupException;
-import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.feature.FeatureHost;
@@ -73,7 +72,7 @@ public final class BackupCatalog {
    * configured earlier.
    */
   private static String key(String location, String folder) {
-    return Digests.sha256(Bytes.utf8(location)).substring(0, 16) + "/" + folder;
+    return StoreLocation.catalogPrefix(location) + folder;
   }
 
   void add(String location, BackupInfo info) {
@@ -94,7 +93,7 @@ public final class BackupCatalog {
   boolean confirm(BackupInfo listed) {
     String location = stores.settings().store().text();
     BackupInfo stored =
-        Manifest.read(stores.store(location), listed.folder() + Manifest.FILE)
+        Manifest.read(stores.store(stores.settings(location)), listed.folder() + Manifest.FILE)
             .map(Manifest::info)
             .orElse(listed);
     if (stored.equals(listed)) {
@@ -179,7 +178,7 @@ public final class BackupCatalog {
    */
   public SyncResult sync(boolean prune) {
     String location = stores.settings().store().text();
-    BackupStore store = stores.store(location);
+    ReadableStore store = stores.store(stores.settings(location));
     metadata.list(COLLECTION, key(location, ""), this::decode).stream()
         .filter(row -> !row.isInPlace(location))
         .forEach(row -> metadata.delete(COLLECTION, row.key()));

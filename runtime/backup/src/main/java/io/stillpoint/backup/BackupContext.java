@@ -1,9 +1,11 @@
 package io.stillpoint.backup;
 
+import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.deployment.RecordSigner;
 import io.stillpoint.engine.deployment.signed.DeletionSigner;
@@ -26,6 +28,7 @@ public record BackupContext(
     FeatureHost host,
     SnapshotSource snapshots,
     BackupStores stores,
+    StoreOwner owner,
     RecordSigner signer,
     DeletionSigner deletions,
     Duration checkpointInterval,
@@ -44,46 +47,37 @@ public record BackupContext(
     return new BackupCatalog(host, stores);
   }
 
-  StoreOwner owner() {
-    return new StoreOwner(host, stores);
-  }
-
   /** Returns the bucket or backup store that a job names. */
-  BackupStore store(BackupJob job) {
+  ReadableStore store(BackupJob job) {
     String bucket = job.get(BackupJob.Parameter.BUCKET);
     return bucket == null
-        ? stores.store(job.require(BackupJob.Parameter.STORE))
+        ? stores.store(settings(job))
         : stores.bucket(job.table().account(), bucket);
   }
 
-  /** Like {@link #store}, but fails if the backup store belongs to a copy of this deployment. */
+  private BackupSettings settings(BackupJob job) {
+    return stores.settings(job.require(BackupJob.Parameter.STORE));
+  }
+
+  /** Like {@link #store}, but fails unless this deployment may write there. */
   BackupStore writableStore(BackupJob job) {
-    BackupStore store = store(job);
-    if (job.get(BackupJob.Parameter.BUCKET) == null) {
-      owner().require(store);
-    } else {
-      requireNoClone();
-      // After that check, because a detachment changes the ID before it ends the isolation.
-      if (isOfOriginal(job)) {
-        throw new BackupException(
-            "This deployment is a detached copy, and leaves the export to its original.");
-      }
+    String name = job.get(BackupJob.Parameter.BUCKET);
+    if (name == null) {
+      return owner.writable(settings(job));
     }
-    return store;
+    BackupStore bucket = owner.writableBucket(job.table().account(), name);
+    // After that check, because a detachment changes the ID before it ends the isolation.
+    if (isOfOriginal(job)) {
+      throw new BackupException(
+          "This deployment is a detached copy, and leaves the export to its original.");
+    }
+    return bucket;
   }
 
   /** Returns whether this deployment is a detached clone that was copied during an export. */
   boolean isOfOriginal(BackupJob job) {
     String acceptedBy = job.get(BackupJob.Parameter.DEPLOYMENT);
     return acceptedBy != null && !acceptedBy.equals(host.deploymentId());
-  }
-
-  /** Throws a retryable {@link BackupException} while the home may be a clone. */
-  void requireNoClone() {
-    Optional<String> isolation = host.isolation();
-    if (isolation.isPresent()) {
-      throw new BackupException(isolation.get(), true, null);
-    }
   }
 
   /** Finds a table, unless it is being deleted or another table has taken its name. */

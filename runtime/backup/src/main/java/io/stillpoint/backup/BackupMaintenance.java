@@ -4,7 +4,6 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Epoch;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
-import io.stillpoint.backup.config.StoreAccess;
 import io.stillpoint.backup.config.StoreLocation;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.store.BackupException;
@@ -72,7 +71,7 @@ public final class BackupMaintenance {
     try {
       syncOnce();
       context.stores().store().folders(BackupInfo.ROOT);
-      if (!(context.owner().examine(context.stores().store()) instanceof StoreAccess.Owned)) {
+      if (!mayWrite()) {
         // The state saver reports why.
         report(List.of());
         return;
@@ -95,10 +94,14 @@ public final class BackupMaintenance {
     }
   }
 
-  /** Stops listing the backups that are gone. A store that is not mounted has no owner. */
+  private boolean mayWrite() {
+    return context.owner().examine(context.stores().settings()).decision().serves();
+  }
+
+  /** Stops listing the backups that are gone, unless their store is only not mounted. */
   private void prune() {
     try {
-      if (context.owner().examine(context.stores().store()) instanceof StoreAccess.Owned) {
+      if (mayWrite()) {
         int removed = sync().removed();
         if (removed > 0) {
           LOG.warn("{} listed backups are gone from the store, and no longer listed", removed);

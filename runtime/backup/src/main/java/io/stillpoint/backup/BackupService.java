@@ -7,8 +7,9 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupJob.Kind;
 import io.stillpoint.backup.BackupJob.Parameter;
+import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.config.BackupStores;
-import io.stillpoint.backup.config.StoreAccess;
+import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.continuous.ContinuousBackups;
 import io.stillpoint.backup.continuous.LogPins;
@@ -16,7 +17,7 @@ import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
-import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -24,6 +25,7 @@ import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.RecordSigner;
+import io.stillpoint.engine.deployment.ownership.Decision;
 import io.stillpoint.engine.deployment.signed.DeletionSigner;
 import io.stillpoint.engine.deployment.signed.OutsideEvidence;
 import io.stillpoint.engine.feature.FeatureHost;
@@ -105,6 +107,7 @@ public final class BackupService implements AutoCloseable {
       @Reference FeatureHost host,
       @Reference SnapshotSource snapshots,
       @Reference BackupStores stores,
+      @Reference StoreOwner owner,
       @Reference RecordSigner signer,
       @Reference DeletionSigner deletions,
       @Reference JobMonitor monitor) {
@@ -113,6 +116,7 @@ public final class BackupService implements AutoCloseable {
             host,
             snapshots,
             stores,
+            owner,
             signer,
             deletions,
             BackupContext.DEFAULT_CHECKPOINT_INTERVAL,
@@ -126,7 +130,7 @@ public final class BackupService implements AutoCloseable {
     this.context = context;
 
     storeCalls = new StoreCalls(context.host().clock());
-    continuous = new ContinuousBackups(context.host(), context.stores(), monitor);
+    continuous = new ContinuousBackups(context.host(), context.stores(), context.owner(), monitor);
     sources = new ItemSources(context, continuous);
     pins =
         new LogPins(
@@ -152,14 +156,22 @@ public final class BackupService implements AutoCloseable {
   /** See {@link OutsideEvidence#suspectsRollbackSince}. */
   public boolean suspectsRollbackSince(Instant accepted) {
     return context.host().timelines().isBeforeStart(accepted)
-        && (stores().awaitedStore().isPresent()
+        && (awaitsSettings()
             || storeCalls.call(Deadline.after(OWNER_WAIT), this::isBehindStore).orElse(false));
+  }
+
+  private boolean awaitsSettings() {
+    try {
+      return owner().opening(stores().settings()).code() == Decision.Code.AWAITING_SETTINGS;
+    } catch (BackupException e) {
+      return stores().lacksDeclaredStore();
+    }
   }
 
   private boolean isBehindStore() {
     try {
-      return context.owner().examine(stores().store()) instanceof StoreAccess.Forked forked
-          && !forked.newTimeline();
+      StoreOwner.Examination seen = owner().examine(stores().settings());
+      return seen.isForked() && !seen.newTimeline();
     } catch (BackupException e) {
       return false;
     }
@@ -210,6 +222,10 @@ public final class BackupService implements AutoCloseable {
     return context.stores();
   }
 
+  public StoreOwner owner() {
+    return context.owner();
+  }
+
   public StoreCalls storeCalls() {
     return storeCalls;
   }
@@ -233,8 +249,8 @@ public final class BackupService implements AutoCloseable {
    * @throws BackupException if the store does not know the deployment, or it may still run
    */
   public void deleteDeployment(String id) {
-    context.requireNoClone();
-    BackupStore store = stores().store();
+    BackupSettings settings = stores().settings();
+    ReadableStore store = stores().store(settings);
     // The clock can only refuse. A deployment that does run saves its state again.
     boolean recent =
         SavedState.loadIntact(store, id)
@@ -245,7 +261,7 @@ public final class BackupService implements AutoCloseable {
           "The deployment %s is in use. Its saved state can be deleted %d minutes after it has stopped."
               .formatted(id, RECENT_SAVE.toMinutes()));
     }
-    if (id.contains(".") || !SavedState.delete(store, id)) {
+    if (id.contains(".") || !SavedState.delete(owner().writableToRemove(settings), id)) {
       throw new BackupException(
           "The store has no deployment '%s'. It has: %s."
               .formatted(id, SavedState.deployments(store)));
@@ -462,16 +478,35 @@ public final class BackupService implements AutoCloseable {
   }
 
   /**
-   * Rejects a store that the other running servers cannot reach, or that a clone must leave alone.
+   * Rejects a store that this deployment may not write to, or that the other running servers cannot
+   * reach. Accepts one that is slow, or that the server is about to take over.
    */
-  public void requireSharedStore() {
-    Optional<String> awaited = stores().awaitedStore();
-    if (awaited.isPresent()) {
-      throw new BackupException(awaited.get(), true, null);
+  public void requireWritableStore() {
+    requireReadableStore();
+    Optional<Decision> refused = findRefusal(SOURCE_WAIT);
+    if (refused.isPresent()) {
+      throw new BackupException(refused.get().message(), true, null);
     }
-    if (!stores().settings().store().isPrivate()) {
-      context.requireNoClone();
-    } else if (context.host().metadata().call(CoordinationStore::hasOtherServers)) {
+  }
+
+  /** Returns why the store is refused. Returns empty also if the store fails or is too slow. */
+  public Optional<Decision> findRefusal(Duration wait) {
+    try {
+      return storeCalls
+          .call(Deadline.after(wait), () -> owner().examine(stores().settings()).decision())
+          .filter(decision -> decision.code().outcome() == Decision.Outcome.REFUSE);
+    } catch (BackupException e) {
+      return Optional.empty();
+    }
+  }
+
+  private void requireReadableStore() {
+    BackupSettings settings = stores().settings();
+    Decision opening = owner().opening(settings);
+    if (!opening.serves()) {
+      throw new BackupException(opening.message(), true, null);
+    } else if (settings.store().isPrivate()
+        && context.host().metadata().call(CoordinationStore::hasOtherServers)) {
       throw new BackupException(
           "Several servers share the metadata store, but each has its own backup store. Set backup.store to a bucket or to the absolute path of a shared directory.");
     }
@@ -480,10 +515,12 @@ public final class BackupService implements AutoCloseable {
   private BackupJob prepare(BackupJob request) {
     if (request.kind() == Kind.EXPORT) {
       context.store(request);
-      BackupStore.requireInside(request.requireFolder());
+      ReadableStore.requireInside(request.requireFolder());
       return withLocation(request).with(Parameter.DEPLOYMENT, deployment());
-    } else if (request.kind() != Kind.IMPORT && request.kind() != Kind.VERIFY) {
-      requireSharedStore();
+    } else if (request.kind() == Kind.RESTORE) {
+      requireReadableStore();
+    } else if (request.kind() == Kind.BACKUP || request.kind() == Kind.DELETE) {
+      requireWritableStore();
     }
     return withLocation(request);
   }
@@ -509,8 +546,8 @@ public final class BackupService implements AutoCloseable {
     runner.close();
   }
 
-  /** Returns whether the store and the buckets may be those of a clone's original. */
+  /** Returns whether the buckets may be those of a clone's original. */
   public boolean isIsolated() {
-    return context.host().isolation().isPresent();
+    return !context.host().ownership().outside().serves();
   }
 }

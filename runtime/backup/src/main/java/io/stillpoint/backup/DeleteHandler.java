@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.files.DeletableFolder;
 import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.RecordCodec;
@@ -29,9 +30,9 @@ final class DeleteHandler extends BackupJobHandler {
     folder.deleteFile(store, folder.path() + Manifest.FILE);
     context.onStep().accept(BackupStep.MANIFEST_DELETED);
     context.catalog().remove(job().require(BackupJob.Parameter.STORE), folder.path());
-    List<BackupStore.StoredObject> objects = store.list(folder.path());
+    List<ReadableStore.StoredObject> objects = store.list(folder.path());
     Deadline until = Deadline.after(STEP_DURATION.multipliedBy(10));
-    for (BackupStore.StoredObject object : objects) {
+    for (ReadableStore.StoredObject object : objects) {
       folder.deleteFile(store, object.key());
       if (until.hasPassed()) {
         return new Step.More(CHECKPOINT.encode(object.key()));

@@ -11,8 +11,8 @@ import io.stillpoint.backup.files.ImportReader;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.files.LocalFiles;
 import io.stillpoint.backup.store.BackupException;
-import io.stillpoint.backup.store.BackupStore;
-import io.stillpoint.backup.store.BackupStore.StoredObject;
+import io.stillpoint.backup.store.ReadableStore;
+import io.stillpoint.backup.store.ReadableStore.StoredObject;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.model.ImportFormat;
@@ -75,7 +75,7 @@ final class ItemSources {
   }
 
   /** Opens a backup. A system backup has no data files: its marker names a time in an archive. */
-  ItemSource openBackup(BackupStore store, String folder) {
+  ItemSource openBackup(ReadableStore store, String folder) {
     BackupReader reader = BackupReader.of(store, folder);
     BackupInfo info = reader.manifest().info();
     return info.isSystem() ? archives.open(info.requireOrigin().marker()) : reader;
@@ -90,7 +90,7 @@ final class ItemSources {
 
   /** Opens the objects under a key prefix. The reader skips invalid items. */
   private ItemSource openBucketImport(BackupJob job) {
-    BackupStore bucket = context.store(job);
+    ReadableStore bucket = context.store(job);
     String prefix = job.parameters().getOrDefault(Parameter.PREFIX, "");
     List<StoredObject> objects = bucket.list(prefix);
     requireFiles(objects, prefix);

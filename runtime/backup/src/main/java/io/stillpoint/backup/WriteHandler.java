@@ -22,6 +22,7 @@ import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.JobBudget.Category;
@@ -256,7 +257,7 @@ final class WriteHandler extends BackupJobHandler {
   private DataFileWriter prepareWriter() {
     BackupStore store = context.writableStore(job());
     // Confirm ownership after listing. The list then cannot contain the files of a successor.
-    List<BackupStore.StoredObject> abandoned = store.list(job().requireFolder());
+    List<ReadableStore.StoredObject> abandoned = store.list(job().requireFolder());
     attempt.save(new Step.More(attempt.checkpoint()));
     if (logCheckpoint() == null) {
       abandoned.forEach(object -> job().deletableFolder().deleteFile(store, object.key()));

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.files.Digests;
 import io.stillpoint.backup.recovery.DisasterRecoveryAdmin;
 import io.stillpoint.backup.recovery.StateSaver;
 import io.stillpoint.backup.recovery.StoreFindings;
-import io.stillpoint.backup.recovery.StoreTakeover;
 import io.stillpoint.backup.request.BackupAdmin;
 import io.stillpoint.backup.request.BackupFeature;
 import io.stillpoint.backup.request.BackupOperations;
@@ -90,7 +90,6 @@ final class BackupServer implements AutoCloseable {
   /** Saves only when a test runs it. */
   final StateSaver saver;
 
-  final StoreTakeover takeover;
   final StoreFindings findings;
   final DisasterRecoveryAdmin recovery;
 
@@ -138,6 +137,7 @@ final class BackupServer implements AutoCloseable {
             engine.host,
             source,
             stores,
+            new StoreOwner(engine.host, stores, new LocalState(ServerFolder.at(folder))),
             observedSigner(),
             new DeletionSigner(signatures),
             // A checkpoint follows every batch.
@@ -150,13 +150,11 @@ final class BackupServer implements AutoCloseable {
     service = BackupService.of(context, engine.jobs, lease);
     BackupOperations operations = new BackupOperations(service, engine.operations);
     backups = new BackupAdmin(service, operations, engine.operations);
-    takeover = new StoreTakeover(engine.host, service, new LocalState(ServerFolder.at(folder)));
-    saver =
-        new StateSaver(
-            engine.host, service, new KeyRecovery(keys), TestKeys.evidence(keys), takeover);
+
+    saver = new StateSaver(engine.host, service, new KeyRecovery(keys), TestKeys.evidence(keys));
     findings =
         new StoreFindings(
-            engine.host, stores, takeover, saver, new KeyRecovery(keys), TestKeys.evidence(keys));
+            engine.host, service, saver, new KeyRecovery(keys), TestKeys.evidence(keys));
     recovery =
         new DisasterRecoveryAdmin(
             service,

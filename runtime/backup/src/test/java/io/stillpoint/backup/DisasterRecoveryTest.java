@@ -13,10 +13,11 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.admin.DisasterRecovery.Action;
 import io.stillpoint.backup.admin.DisasterRecovery.Plan;
 import io.stillpoint.backup.admin.DisasterRecovery.Request;
+import io.stillpoint.backup.config.TestStores;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupStore;
-import io.stillpoint.backup.store.BackupStore.StoredObject;
+import io.stillpoint.backup.store.ReadableStore.StoredObject;
 import io.stillpoint.engine.access.KeyRecovery;
 import io.stillpoint.engine.access.KeyRing;
 import io.stillpoint.engine.access.TestKeys;
@@ -343,7 +344,7 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     original = start("original", TestBackend.inFile(database));
     archive(original, "Music");
     saveAndLose(original);
-    List<StoredObject> files = original.context.stores().store().list("");
+    List<StoredObject> files = TestStores.unchecked(original.context.stores()).list("");
 
     BackupServer copy = start("copy", TestBackend.inFile(copied));
     await("it serves", () -> copy.engine.list("{}").contains("Music"));
@@ -361,7 +362,7 @@ class DisasterRecoveryTest extends DeploymentsFixture {
                     .filter(problem -> problem.contains("another copy"))
                     .count()
                 == 3);
-    BackupStore store = copy.context.stores().store();
+    BackupStore store = TestStores.unchecked(copy.context.stores());
     assertEquals(files, store.list(""));
 
     Remedies.apply(copy.findings, "store/backups", "take-over");

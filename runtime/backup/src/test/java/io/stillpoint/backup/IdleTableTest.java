@@ -13,6 +13,7 @@ import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.backup.config.TestStores;
 import io.stillpoint.backup.continuous.RecoveryWindow;
 import io.stillpoint.backup.continuous.TestArchives;
 import io.stillpoint.engine.backend.BackendDirectory;
@@ -201,12 +202,12 @@ class IdleTableTest extends DeploymentsFixture {
 
   private Cost costOf(Runnable write) {
     int callsBefore = calls.get() + noticeCommits.get();
-    long writesBefore = TestArchives.writesTo(server.context.stores().store());
+    long writesBefore = TestArchives.writesTo(TestStores.unchecked(server.context.stores()));
     write.run();
     awaitIdle();
     return new Cost(
         calls.get() + noticeCommits.get() - callsBefore,
-        TestArchives.writesTo(server.context.stores().store()) - writesBefore);
+        TestArchives.writesTo(TestStores.unchecked(server.context.stores())) - writesBefore);
   }
 
   /** Repeats the write if a survey has happened to find its notice open, which costs more. */
@@ -258,7 +259,7 @@ class IdleTableTest extends DeploymentsFixture {
   @Test
   @Tag("BKP-12")
   void branchesFromPassThatOnlyStoreHas() {
-    TestArchives.addPass(server.context.stores().store());
+    TestArchives.addPass(TestStores.unchecked(server.context.stores()));
 
     server.engine.clock.advanceUntil(
         "the archive has a branch", () -> server.service.continuous().archiveFolders().size() == 2);

@@ -285,7 +285,7 @@ class ImportExportTest extends BackupFixture {
   }
 
   private long countItems(String name) {
-    BackupStore store = server.context.stores().bucket(ACCOUNT, "files");
+    BackupStore store = server.context.owner().writableBucket(ACCOUNT, "files");
     ImportFormat format = new ImportFormat(FileFormat.DYNAMODB_JSON, null, ',', List.of());
     TableDefinition table = TableDocument.decode(server.stored("Copy").document());
     try (ItemSource.Items items =
@@ -431,7 +431,7 @@ class ImportExportTest extends BackupFixture {
     runImport("Copy", "out", JSON);
     assertEquals(server.contents(TABLE), server.contents("Copy"));
 
-    String data = server.context.stores().bucket(ACCOUNT, "files").list("out").get(1).key();
+    String data = server.context.owner().writableBucket(ACCOUNT, "files").list("out").get(1).key();
     Path replaced = write(data, LINE.repeat(5));
     assertContains("does not match the checksum", runImport("Damaged", "out", JSON));
     server.awaitAbsent("Damaged");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.admin.DisasterRecovery.Request;
+import io.stillpoint.backup.config.TestStores;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.admin.AdminException;
 import java.util.List;
@@ -35,7 +36,7 @@ class LaterFormatTest extends DeploymentsFixture {
     BackupServer lost = start("lost");
     createAndBackUp(lost, "Music", 2);
     createAndBackUp(lost, "Later", 1);
-    store = lost.service.stores().store();
+    store = TestStores.unchecked(lost.service.stores());
     lostId = lost.service.deployment();
     saveAndLose(lost);
     MANIFESTS.forEach(key -> store.put(key, LATER));

@@ -9,6 +9,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.admin.DisasterRecovery.Action;
 import io.stillpoint.backup.admin.DisasterRecovery.Request;
 import io.stillpoint.backup.admin.DisasterRecovery.TableStep;
+import io.stillpoint.backup.config.TestStores;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
@@ -276,7 +277,7 @@ class LatestDataTest extends DeploymentsFixture {
     server.createTable("Music", 2, 1);
     enableRecovery(server, "Music");
     archive(server, "Music");
-    BackupStore store = server.context.stores().store();
+    BackupStore store = TestStores.unchecked(server.context.stores());
     var right = server.recovery.archives().get(0);
     String key = right.folder() + "archive.json";
     String content = JsonFields.parse(store.get(key).orElseThrow()).text("content");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.backup.monitor.VerificationAdmin;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.deployment.InstanceFindings;
 import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
@@ -53,8 +54,8 @@ class RevivedJobTest {
   @Test
   @Tag("OPS-23")
   void detachedCloneLeavesExportOfItsOriginalAlone() {
-    BackupStore bucket = server.service.stores().bucket(TestEngine.ACCOUNT, "files");
-    List<BackupStore.StoredObject> ofOriginal = new CopyOnWriteArrayList<>();
+    BackupStore bucket = server.service.owner().writableBucket(TestEngine.ACCOUNT, "files");
+    List<ReadableStore.StoredObject> ofOriginal = new CopyOnWriteArrayList<>();
     server.onStep =
         step -> {
           if (step == BackupStep.DATA_WRITTEN) {
@@ -87,7 +88,7 @@ class RevivedJobTest {
         new InstanceFindings(
             server.engine.backends,
             deployment.metadata,
-            deployment.servers,
+            deployment.guard,
             deployment.timelines,
             server.jobs);
 

@@ -10,10 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.backup.admin.BackupSummary;
+import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.config.StoreOwner;
+import io.stillpoint.backup.config.TestStores;
 import io.stillpoint.backup.recovery.SavedEvidence;
-import io.stillpoint.backup.recovery.StoreTakeover;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.access.KeyRecovery;
@@ -113,10 +114,7 @@ class StoreRollbackTest extends DeploymentsFixture {
   @Test
   void writesNoFirstTokenForTimelineThatHasEnded() throws IOException {
     first.engine.host.metadata().delete(MetadataCollection.STORE_OWNER, "token");
-    first
-        .context
-        .stores()
-        .store()
+    TestStores.unchecked(first.context.stores())
         .delete("deployments/" + first.engine.host.deploymentId() + ".owner");
     replaceHome(dump());
 
@@ -239,7 +237,7 @@ class StoreRollbackTest extends DeploymentsFixture {
     String revoked = key(first, "revoked");
     first.keys.revoke(revoked);
     first.saver.run();
-    BackupStore store = first.service.stores().store();
+    BackupStore store = TestStores.unchecked(first.service.stores());
     String file = "deployments/" + first.service.deployment() + ".json";
     String genuine = store.get(file).orElseThrow().utf8();
     String content =
@@ -325,18 +323,18 @@ class StoreRollbackTest extends DeploymentsFixture {
   @Test
   void formerOwnerStopsArchivingWhileItsMetadataStoreIsDown() throws IOException {
     StoreOwner owner = first.context.owner();
-    BackupStore store = first.service.stores().store();
+    BackupSettings store = first.service.stores().settings();
     BackupServer copy = startOn("copy", dump());
     compete(copy, first);
-    owner.require(store);
+    owner.writableForArchives(store);
     home.close();
     first.engine.clock.advance(Duration.ofSeconds(6));
-    owner.require(store);
+    owner.writableForArchives(store);
 
     Remedies.apply(copy.findings, SUBJECT, "take-over");
 
     first.engine.clock.advance(Duration.ofSeconds(6));
-    assertThrows(BackupException.class, () -> owner.require(store));
+    assertThrows(BackupException.class, () -> owner.writableForArchives(store));
   }
 
   @Test
@@ -349,7 +347,7 @@ class StoreRollbackTest extends DeploymentsFixture {
 
     copy = startOn("copy", dump);
     assertWaits(copy);
-    copy.engine.clock.advance(StoreTakeover.SILENCE);
+    copy.engine.clock.advance(StoreOwner.SILENCE);
 
     assertWaits(copy);
   }
@@ -391,7 +389,8 @@ class StoreRollbackTest extends DeploymentsFixture {
     BackupServer copy = startOn("copy", dump());
     first.saver.close();
     copy.engine.deployment.id.renew(TestEngine.deadline());
-    first.service.stores().store().delete("deployments/" + first.service.deployment() + ".owner");
+    TestStores.unchecked(first.service.stores())
+        .delete("deployments/" + first.service.deployment() + ".owner");
 
     copy.saver.run();
 
@@ -417,7 +416,7 @@ class StoreRollbackTest extends DeploymentsFixture {
 
     next.backups.deleteDeployment(lost);
 
-    assertEquals(List.of(), next.context.stores().store().list("deployments/"));
+    assertEquals(List.of(), TestStores.unchecked(next.context.stores()).list("deployments/"));
     assertEquals(1, next.recovery.archives().size());
   }
 
@@ -474,7 +473,7 @@ class StoreRollbackTest extends DeploymentsFixture {
       owner.saver.run();
       assertEquals(Optional.empty(), owner.saver.problem());
       assertWaits(rival);
-      rival.engine.clock.advance(StoreTakeover.SILENCE.dividedBy(3));
+      rival.engine.clock.advance(StoreOwner.SILENCE.dividedBy(3));
       assertWaits(rival);
     }
   }
@@ -487,7 +486,7 @@ class StoreRollbackTest extends DeploymentsFixture {
 
   private static void awaitTakeover(BackupServer server) {
     server.saver.run();
-    server.engine.clock.advance(StoreTakeover.SILENCE);
+    server.engine.clock.advance(StoreOwner.SILENCE);
     server.saver.run();
     assertEquals(Optional.empty(), server.saver.problem(), "[BKP-12/resumes]");
   }

@@ -7,8 +7,8 @@ import io.stillpoint.backup.files.AmazonManifests;
 import io.stillpoint.backup.files.ImportReader;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.store.BackupException;
-import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.DirectoryStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.model.ImportFormat;
@@ -51,8 +51,8 @@ record ExportFolder(String path) {
   /** Lists the data files. Throws {@code BackupException} if the manifests are unusable. */
   ItemSource open(TableDefinition table) {
     Path folder = Path.of(path);
-    BackupStore store = new DirectoryStore(requireNonNull(folder.getParent()));
-    List<BackupStore.StoredObject> files = store.list(folder.getFileName() + "/");
+    ReadableStore store = new DirectoryStore(requireNonNull(folder.getParent()));
+    List<ReadableStore.StoredObject> files = store.list(folder.getFileName() + "/");
     if (files.isEmpty()) {
       throw new BackupException("The export " + path + " is missing on this server.", true, null);
     }

@@ -160,7 +160,7 @@ final class MigrationJobs implements JobKind, AutoCloseable {
 
   @Override
   public boolean mayClaim() {
-    return context.host().isolation().isEmpty();
+    return context.host().ownership().outside().serves();
   }
 
   @Override

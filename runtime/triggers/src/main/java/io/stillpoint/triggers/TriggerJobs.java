@@ -40,7 +40,7 @@ record TriggerJobs(TriggerContext context, Consumer<String> wakeUp) implements J
 
   @Override
   public boolean mayClaim() {
-    return context.catalog().isTrusted() && context.host().isolation().isEmpty();
+    return context.catalog().isTrusted() && context.host().ownership().outside().serves();
   }
 
   @Override

@@ -100,7 +100,10 @@ public final class TriggerService implements Triggers {
   @Override
   public List<Summary> list() {
     return AdminErrors.translate(STATUS_COMMAND, catalog::list).stream()
-        .map(status -> status.summarizeWithJob(host.clock().instant(), host.isolation()))
+        .map(
+            status ->
+                status.summarizeWithJob(
+                    host.clock().instant(), host.ownership().outside().problem()))
         .toList();
   }
 

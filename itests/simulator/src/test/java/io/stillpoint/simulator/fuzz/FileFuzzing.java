@@ -10,6 +10,7 @@ import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.FileFormat;
@@ -44,8 +45,8 @@ final class FileFuzzing {
     }
 
     @Override
-    public List<BackupStore.StoredObject> list(String prefix) {
-      return List.of(new BackupStore.StoredObject(prefix, content.length()));
+    public List<ReadableStore.StoredObject> list(String prefix) {
+      return List.of(new ReadableStore.StoredObject(prefix, content.length()));
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.stillpoint.simulator.step;
 
 import io.stillpoint.engine.admin.Finding;
-import io.stillpoint.engine.deployment.CloneGuard;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.OwnershipGuard;
 import io.stillpoint.simulator.kernel.Kernel;
 import io.stillpoint.simulator.model.LiveTable;
 import io.stillpoint.simulator.model.Violation;
@@ -70,7 +70,8 @@ final class HomeClone {
       simulation.sleep(OBSERVATION);
       detach();
     }
-    Optional<String> isolation = staging.call(CloneGuard.class, CloneGuard::isolation).require();
+    Optional<String> isolation =
+        staging.call(OwnershipGuard.class, guard -> guard.outside().problem()).require();
     Violation.require(isolation.isEmpty(), Violation.Rule.LIVENESS, "Not detached: %s", isolation);
     use();
     server.process().kill();

@@ -4,6 +4,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.simulator.world.Network.Access;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -68,21 +69,22 @@ public final class ObjectStore {
     }
 
     @Override
-    public List<BackupStore.StoredObject> list(String prefix) {
+    public List<ReadableStore.StoredObject> list(String prefix) {
       return call(
           Access.READ,
           () ->
               store.startingWith(prefix).entrySet().stream()
                   .map(
                       object ->
-                          new BackupStore.StoredObject(object.getKey(), object.getValue().length()))
+                          new ReadableStore.StoredObject(
+                              object.getKey(), object.getValue().length()))
                   .toList());
     }
 
     @Override
     public List<String> folders(String folder) {
       return list(folder).stream()
-          .map(BackupStore.StoredObject::key)
+          .map(ReadableStore.StoredObject::key)
           .filter(key -> key.indexOf('/', folder.length()) >= 0)
           .map(key -> key.substring(0, key.indexOf('/', folder.length()) + 1))
           .distinct()

@@ -22,6 +22,7 @@ import java.util.TreeSet;
 /**
  * The validated backup configuration.
  *
+ * @param storeIsSet false if no key is about the store, which then is the default one
  * @param encryptionKeys the first encrypts the store's new files; empty for no encryption
  * @param allowUnencrypted whether an encrypted store may also hold plain files
  * @param rate the items per second that one backup or export may read, or 0 for no limit
@@ -29,6 +30,7 @@ import java.util.TreeSet;
  */
 public record BackupSettings(
     StoreLocation store,
+    boolean storeIsSet,
     List<SecretReference> encryptionKeys,
     boolean allowUnencrypted,
     int gzipLevel,
@@ -93,6 +95,7 @@ public record BackupSettings(
     }
     return new BackupSettings(
         store,
+        configuration.keySet().stream().anyMatch(BackupKeys::isAboutStore),
         encryptionKeys(values),
         values.get(ALLOW_UNENCRYPTED),
         values.get(GZIP_LEVEL),

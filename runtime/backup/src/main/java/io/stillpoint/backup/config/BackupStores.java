@@ -6,6 +6,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.DirectoryStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.backup.store.S3Connector;
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.backend.OptionalBundle;
@@ -31,7 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides the current backup settings and opens the stores that they name. Thread-safe.
+ * Provides the current backup settings and opens the stores that they name for reading. To write,
+ * ask {@link StoreOwner}. Thread-safe.
  *
  * <p>An invalid configuration leaves the previous one in effect. If there is none, methods throw
  * {@link BackupException} instead of using a store that the operator did not choose.
@@ -47,7 +49,6 @@ public final class BackupStores {
   private final @Nullable DeploymentStore deployment;
   private volatile @Nullable BackupSettings settings;
   private volatile @Nullable String problem;
-  private volatile boolean storeIsSet;
 
   @Activate
   public BackupStores(
@@ -103,7 +104,7 @@ public final class BackupStores {
     try {
       BackupSettings parsed = parse(configuration);
       settings = parsed;
-      storeIsSet = !BackupSettings.storeKeys(configuration).isEmpty();
+
       problem = null;
       Optional<String> ignored = parsed.ignoredKeys(configuration);
       ignored.ifPresent(warning -> LOG.warn("{}: {}", BackupSettings.FILE, warning));
@@ -143,21 +144,17 @@ public final class BackupStores {
     return Optional.ofNullable(problem);
   }
 
-  /**
-   * Returns why nothing may be written to the default store yet. A new server has that store until
-   * it has caught up, although the deployment may declare another.
-   */
-  public Optional<String> awaitedStore() {
-    boolean joining = deployment != null && !deployment.hasJoined();
-    return (joining && !storeIsSet) || lacksDeclaredStore()
-        ? Optional.of(
-            "This server does not have the deployment's backup settings yet; see health:check.")
-        : Optional.empty();
+  /** A new server has the default store until it has caught up with its deployment's settings. */
+  boolean awaitsStore(BackupSettings from) {
+    return !from.storeIsSet()
+        && deployment != null
+        && (!deployment.hasJoined() || isStoreDeclared());
   }
 
   /** Returns whether the deployment declares a store, and this server still has the default one. */
   public boolean lacksDeclaredStore() {
-    return !storeIsSet && isStoreDeclared();
+    BackupSettings current = settings;
+    return (current == null || !current.storeIsSet()) && isStoreDeclared();
   }
 
   boolean isStoreDeclared() {
@@ -183,12 +180,19 @@ public final class BackupStores {
   /**
    * Returns the currently configured backup store. Callers should not keep it beyond one operation.
    */
-  public BackupStore store() {
-    return openStore(settings());
+  public ReadableStore store() {
+    return store(settings());
   }
 
-  /** Returns the backup store, provided that it still has the given {@link StoreLocation#text}. */
-  public BackupStore store(String location) {
+  /** Returns the backup store that some settings name. */
+  public ReadableStore store(BackupSettings from) {
+    return open(from);
+  }
+
+  /**
+   * Returns the settings, provided that the store still has the given {@link StoreLocation#text}.
+   */
+  public BackupSettings settings(String location) {
     BackupSettings configured = settings();
     StoreLocation current = configured.store();
     if (!current.text().equals(location)) {
@@ -201,15 +205,20 @@ public final class BackupStores {
           true,
           null);
     }
-    return openStore(configured);
+    return configured;
   }
 
-  private BackupStore openStore(BackupSettings from) {
+  /** Only {@link StoreOwner} may pass the result on. */
+  BackupStore open(BackupSettings from) {
     return new EncryptedStore(open(from.store()), from.encryptionKeys(), from.allowUnencrypted());
   }
 
   /** Returns a bucket that the operator has opened to an account. */
-  public BackupStore bucket(String account, String name) {
+  public ReadableStore bucket(String account, String name) {
+    return openBucket(account, name);
+  }
+
+  BackupStore openBucket(String account, String name) {
     BackupSettings.Bucket bucket = settings().buckets().get(name);
     if (bucket == null || !bucket.accounts().contains(account)) {
       throw new BackupException(
@@ -224,11 +233,11 @@ public final class BackupStores {
 
   /** Tests settings that are not in use yet: they must write, and decrypt what backups need. */
   void probe(BackupSettings proposed) {
-    BackupStore store = openStore(proposed);
+    BackupStore store = open(proposed);
     String key = "probe-" + UUID.randomUUID();
     store.put(key, Bytes.utf8(key));
     store.delete(key);
-    for (BackupStore.StoredObject file : store.list(StoredRecords.DEPLOYMENTS)) {
+    for (ReadableStore.StoredObject file : store.list(StoredRecords.DEPLOYMENTS)) {
       StoredRecords.readIntact(store, file.key(), content -> content);
     }
   }

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param deployments the deployment's ID, and those of the deployments that it was detached from
  * @param home the name of the home instance
  * @param timeline the home's timeline in this term, or null if it has none
+ * @param claimed the digest of the location at which the deployment has last seen its token, or
+ *     {@link #NO_CLAIM}. Null if version 0.1.0 has written this token
  */
 public record OwnerToken(
     long term,
@@ -25,9 +27,12 @@ public record OwnerToken(
     String nonce,
     Set<String> deployments,
     String home,
-    @Nullable String timeline) {
+    @Nullable String timeline,
+    @Nullable String claimed) {
+  static final String NO_CLAIM = "";
+
   /** Precedes all real tokens. */
-  static final OwnerToken NONE = new OwnerToken(0, 0, "", Set.of(), "", null);
+  static final OwnerToken NONE = new OwnerToken(0, 0, "", Set.of(), "", null, NO_CLAIM);
 
   private static final int FORMAT = 3;
   private static final Comparator<OwnerToken> ORDER =
@@ -44,7 +49,8 @@ public record OwnerToken(
                 fields.required("nonce", TEXT, OwnerToken::nonce),
                 fields.required("deployments", setOf(TEXT), OwnerToken::deployments),
                 fields.required("home", TEXT, OwnerToken::home),
-                fields.optional("timeline", TEXT, OwnerToken::timeline));
+                fields.optional("timeline", TEXT, OwnerToken::timeline),
+                fields.optional("claimed", TEXT, OwnerToken::claimed));
           });
 
   public boolean isAfter(OwnerToken other) {

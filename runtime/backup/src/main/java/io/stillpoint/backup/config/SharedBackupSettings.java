@@ -3,7 +3,7 @@ package io.stillpoint.backup.config;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.SharedSettings;
-import io.stillpoint.engine.feature.FeatureHost;
+import io.stillpoint.engine.deployment.ownership.Decision;
 import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.support.config.SettingValues;
 import java.io.IOException;
@@ -22,12 +22,12 @@ import org.osgi.service.component.annotations.Reference;
 public final class SharedBackupSettings implements SharedSettings {
   private final Path dataFolder;
   private final BackupStores stores;
-  private final FeatureHost host;
+  private final StoreOwner owner;
 
   @Activate
   public SharedBackupSettings(
-      BundleContext context, @Reference BackupStores stores, @Reference FeatureHost host) {
-    this.host = host;
+      BundleContext context, @Reference BackupStores stores, @Reference StoreOwner owner) {
+    this.owner = owner;
     this.stores = stores;
     dataFolder = Path.of(Objects.toString(context.getProperty("stillpoint.data"), ""));
   }
@@ -56,15 +56,26 @@ public final class SharedBackupSettings implements SharedSettings {
   public void probe(Map<String, String> before, Map<String, String> after) {
     requireSecrets(after);
     probeChangedBuckets(before, after);
-    // The test writes a file, which a clone must not do in its original's store.
-    if (host.isolation().isEmpty()
-        && !BackupSettings.storeKeys(before).equals(BackupSettings.storeKeys(after))) {
+    if (!BackupSettings.storeKeys(before).equals(BackupSettings.storeKeys(after))) {
       try {
-        stores.probe(BackupSettings.of(after, dataFolder));
+        probeStore(BackupSettings.of(after, dataFolder));
       } catch (BackupException e) {
         throw new AdminException(
             "The test of the backup store failed, and nothing was saved: " + e.getMessage());
       }
+    }
+  }
+
+  /** The test writes a file, so it runs only in a store that this deployment may write to. */
+  private void probeStore(BackupSettings proposed) {
+    if (!owner.opening(proposed).serves()) {
+      return;
+    }
+    Decision decision = owner.examineProposed(proposed).decision();
+    if (decision.code().outcome() == Decision.Outcome.REFUSE) {
+      throw new AdminException("Nothing was saved. " + decision.message());
+    } else if (decision.serves()) {
+      stores.probe(proposed);
     }
   }
 

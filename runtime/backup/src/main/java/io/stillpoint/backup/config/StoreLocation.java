@@ -2,6 +2,7 @@ package io.stillpoint.backup.config;
 
 import static java.util.Objects.requireNonNull;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.S3Connector;
 import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.support.config.SettingValues;
@@ -49,6 +50,20 @@ public record StoreLocation(
   /** Returns whether the location is relative to the data folder, which servers do not share. */
   public boolean isPrivate() {
     return directory != null && !Path.of(text).isAbsolute();
+  }
+
+  /** Returns how the keys begin under which the catalog lists the backups of a {@link #text}. */
+  public static String catalogPrefix(String text) {
+    return digest(text) + "/";
+  }
+
+  /** Identifies this location in a claim, without revealing it. */
+  String digest() {
+    return digest(s3 == null || s3.endpoint() == null ? text : text + " " + s3.endpoint());
+  }
+
+  private static String digest(String text) {
+    return Bytes.utf8(text).sha256().hex().substring(0, 16);
   }
 
   /** Ignores S3 endpoints, because two names may lead to one server. */

@@ -6,230 +6,460 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
-import io.stillpoint.engine.deployment.KnownTimelines;
+import io.stillpoint.backup.store.ReadableStore;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.codec.FieldType;
+import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
+import io.stillpoint.engine.deployment.ownership.Decision;
+import io.stillpoint.engine.deployment.ownership.Decision.Code;
+import io.stillpoint.engine.deployment.ownership.Decision.Subject;
+import io.stillpoint.engine.deployment.ownership.Evidence.Role;
+import io.stillpoint.engine.deployment.ownership.Observation;
+import io.stillpoint.engine.deployment.ownership.Observation.Activity;
+import io.stillpoint.engine.deployment.ownership.Observation.Relative;
+import io.stillpoint.engine.deployment.ownership.Observation.Token;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Lets only one history of a deployment write to a backup store. Copies have the same table IDs, so
- * they would mix their archives and delete each other's backups.
+ * The only source of a backup store that can be written (BKP-12). Copies of a deployment have the
+ * same table IDs, so in one store they would mix their archives and delete each other's backups.
  *
- * <p>The owner keeps replacing an {@link OwnerToken}, first in its metadata store and then in the
- * backup store. A copy of the metadata store soon lacks the backup store's token. So does a
- * restored one, which must then {@linkplain #takeOver take over}. Thread-safe; methods block.
+ * <p>A deployment <em>claims</em> a store by writing an {@link OwnerToken}, first to its metadata
+ * store and then to the backup store, and keeps replacing it. A copy of the metadata store soon
+ * lacks the backup store's token, and a folder that is not mounted lacks any. This class gathers
+ * the tokens, and {@code Ownership} decides. See docs/internals/backups.md.
+ *
+ * <p>Methods take the settings that name the store, so that the check and its result are of the
+ * same store. They block, and throw {@link BackupException} if the store fails. Those that return a
+ * store throw a retryable one if it may not be written. Thread-safe.
  */
+@Component(service = StoreOwner.class)
 public final class StoreOwner {
+  /** How long a token must stay unchanged. Its owner has then missed six renewals. */
+  public static final Duration SILENCE = Duration.ofSeconds(30);
+
+  private static final Logger LOG = LoggerFactory.getLogger(StoreOwner.class);
   private static final MetadataCollection COLLECTION = MetadataCollection.STORE_OWNER;
   private static final String TOKEN = "token";
+  private static final String SUFFIX = ".owner";
   private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(5);
+
+  /** One write for the file and one to remember it, and as many for a race with another server. */
+  private static final int MAX_CLAIM_WRITES = 4;
+
+  private static final RecordCodec<String> CONTESTED =
+      RecordCodec.json(
+          "contested token", fields -> fields.required("contested", FieldType.TEXT, text -> text));
 
   private final FeatureHost host;
   private final BackupStores stores;
   private final Metadata metadata;
-  private final KnownTimelines timelines;
-
-  /** Null unless the last check has passed. */
-  private volatile @Nullable Permit permit;
-
-  /** A check that has passed in a term of a deployment. */
-  private record Permit(String deployment, long term, Countdown recheck) {}
 
   /**
-   * What the two stores held.
-   *
-   * @param newTimeline whether the home has left the timeline of its own token
-   * @param awaitedStore why the store may not be the deployment's
+   * Names the home's token at the time when this server last saw a rival renew the store's.
+   * Otherwise a copy would get the store during the original's next restart.
    */
-  private record Reading(
+  private final LocalState.Section<String> contested;
+
+  /** Null unless the last check of the configured store has passed. */
+  private volatile @Nullable Passed passed;
+
+  /** Null unless the last {@link #watch} has found the store ahead. */
+  private volatile @Nullable Watch watch;
+
+  /** A check that has passed for one store, in one term of a deployment. */
+  private record Passed(BackupSettings settings, String deployment, long term, Countdown recheck) {}
+
+  private record Watch(OwnerToken own, OwnerToken stored, Countdown silence) {}
+
+  /**
+   * What the two stores held, and the decision on it.
+   *
+   * @param row the home's token as it was read, for a conditional write
+   * @param own the token in the metadata store, or {@link OwnerToken#NONE}
+   * @param stored the token in the backup store, likewise
+   * @param newTimeline whether the home has left the timeline of its own token
+   */
+  public record Examination(
+      BackupSettings settings,
       String deployment,
       Optional<VersionedRow> row,
       OwnerToken own,
       OwnerToken stored,
+      Token token,
       boolean newTimeline,
-      Optional<String> awaitedStore) {}
+      Decision decision) {
+    public Code code() {
+      return decision.code();
+    }
 
-  public StoreOwner(FeatureHost host, BackupStores stores) {
+    /** Returns whether the store has seen another history of this deployment. */
+    public boolean isForked() {
+      return code().offers(Decision.Choice.TAKE_OVER) || code().offers(Decision.Choice.ACKNOWLEDGE);
+    }
+
+    private boolean needsClaim() {
+      return decision.serves()
+          && !settings.store().isPrivate()
+          && (token != Token.CURRENT || !settings.store().digest().equals(own.claimed()));
+    }
+  }
+
+  @Activate
+  public StoreOwner(
+      @Reference FeatureHost host, @Reference BackupStores stores, @Reference LocalState state) {
     this.host = host;
     this.stores = stores;
     metadata = host.metadata();
-    timelines = host.timelines();
+    contested = state.section("backupStore", CONTESTED, "");
   }
 
-  /** Compares the tokens, and changes nothing. */
-  public StoreAccess examine(BackupStore store) {
-    return judge(store, read(store));
+  // Deciding
+
+  /** Decides as far as that is possible without the store. Does not block. */
+  public Decision opening(BackupSettings settings) {
+    return decide(
+        settings,
+        stores.awaitsStore(settings) ? new Observation.DefaultStore() : new Observation.Unopened(),
+        "");
+  }
+
+  /** Returns whether the last check has passed, and was of these settings. Does not block. */
+  public boolean hasPassed(BackupSettings settings) {
+    Passed last = passed;
+    return last != null && last.settings().equals(settings);
+  }
+
+  /** Compares the tokens and decides. Changes nothing. */
+  public Examination examine(BackupSettings settings) {
+    return examine(settings, stores.isStoreDeclared(), null);
+  }
+
+  /** Like {@link #examine}, for a store that an operator is about to declare. */
+  Examination examineProposed(BackupSettings settings) {
+    return examine(settings, true, null);
   }
 
   /**
-   * Checks that this deployment owns a store. A success counts for five seconds. While the metadata
-   * store is unavailable, it counts until another history takes the store over.
-   *
-   * @throws BackupException retryable, if it does not or the store fails
+   * Like {@link #examine}, and also finds out whether a rival renews a token that is ahead. Call
+   * this every few seconds, from one thread at a time.
    */
-  public void require(BackupStore store) {
-    Permit last = permit;
-    if (last != null && !last.recheck().hasPassed()) {
-      return;
+  public Examination watch(BackupSettings settings) {
+    Watch last = watch;
+    // A failure starts the wait again, because an outage of the store silences a live owner too.
+    watch = null;
+    // Before the read, or a pause of this server would pass for the owner's silence.
+    boolean waited = last != null && last.silence().hasPassed();
+    Examination now =
+        examine(settings, stores.isStoreDeclared(), last != null && waited ? last.stored() : null);
+    if (now.isForked()) {
+      boolean unchanged = last != null && last.stored().equals(now.stored());
+      watch = unchanged ? last : new Watch(now.own(), now.stored(), host.clock().after(SILENCE));
+      if (last != null && isRenewalByRival(last, now)) {
+        rememberRival(now);
+      }
     }
+    return now;
+  }
+
+  private static boolean isRenewalByRival(Watch before, Examination now) {
+    return now.own().equals(before.own())
+        && now.stored().isAfter(before.stored())
+        && now.stored().isAfter(now.own());
+  }
+
+  private void rememberRival(Examination seen) {
     try {
-      Reading reading = read(store);
-      requireOwned(judge(store, reading));
-      grantPermit(reading.deployment(), reading.own().term());
-    } catch (StorageException | ServiceException e) {
-      if (last == null) {
-        throw e;
-      }
-      if (storedToken(store, last.deployment()).orElse(OwnerToken.NONE).term() > last.term()) {
-        // The new owner may be a server of this history. Only the metadata store can tell.
-        throw new BackupException(
-            "Cannot check who owns the backup store while the metadata store is unavailable.",
-            true,
-            e);
-      }
-      grantPermit(last.deployment(), last.term());
+      contested.set(seen.deployment() + "/" + seen.own().nonce());
+    } catch (AdminException e) {
+      LOG.warn("Cannot record that another copy uses the backup store: {}", e.getMessage());
     }
   }
 
-  private void grantPermit(String deployment, long term) {
-    permit = new Permit(deployment, term, host.clock().after(RECHECK_INTERVAL));
+  /** Gathers the evidence. {@code silent} is a token that has long been in the store, or null. */
+  private Examination examine(
+      BackupSettings settings, boolean declared, @Nullable OwnerToken silent) {
+    Examination first = read(settings, declared, silent);
+    // Another server may have made the claim between the reads of the file and of the row.
+    return first.token() == Token.MISSING ? read(settings, declared, silent) : first;
   }
 
-  /** Replaces the token, which excludes all copies made so far. Fails as {@link #require} does. */
-  public void renew(BackupStore store) {
-    Reading reading = read(store);
-    requireOwned(judge(store, reading));
-    replace(store, reading, reading.own().term());
-  }
-
-  /** Starts a term, which excludes the other history. Does nothing if a token has changed. */
-  public void takeOver(BackupStore store, StoreAccess.Forked seen) {
-    Reading reading = read(store);
-    if (judge(store, reading) instanceof StoreAccess.Forked now
-        && now.own().equals(seen.own())
-        && now.stored().equals(seen.stored())) {
-      replace(store, reading, Math.max(seen.own().term(), seen.stored().term()) + 1);
-    }
-  }
-
-  private Reading read(BackupStore store) {
-    // Before anything blocks, so that the answer is about the store that the caller has opened.
-    Optional<String> awaitedStore = stores.awaitedStore();
+  private Examination read(BackupSettings settings, boolean declared, @Nullable OwnerToken silent) {
+    ReadableStore store = stores.store(settings);
     String deployment = host.deploymentId();
+    String file = fileOf(deployment);
     // The file first: the row is then at least as new, unless another history wrote the file.
-    OwnerToken stored = storedToken(store, deployment).orElse(OwnerToken.NONE);
+    OwnerToken stored = storedToken(store, file).orElse(OwnerToken.NONE);
+    boolean hasFile = !stored.equals(OwnerToken.NONE) || !store.list(file).isEmpty();
     Optional<VersionedRow> row = metadata.get(COLLECTION, TOKEN);
     OwnerToken own =
         row.map(found -> OwnerToken.CODEC.decode(found.value())).orElse(OwnerToken.NONE);
     // A home that is restored to a time before its first token has only the stored one to go by.
     OwnerToken last = row.isPresent() ? own : stored;
     boolean newTimeline =
-        metadata.isHome(last.home()) && timelines.superseded(Set.of()).contains(last.timeline());
-    return new Reading(deployment, row, own, stored, newTimeline, awaitedStore);
+        metadata.isHome(last.home())
+            && host.timelines().superseded(Set.of()).contains(last.timeline());
+
+    Token token;
+    if (!hasFile) {
+      token = remembersClaim(own, deployment, settings.store()) ? Token.MISSING : Token.UNCLAIMED;
+    } else {
+      // A damaged file shows that the store is mounted, and the next renewal replaces it.
+      boolean hasToken = own.equals(stored) || own.isAfter(stored);
+      token =
+          stored.equals(OwnerToken.NONE) || (hasToken && !newTimeline)
+              ? Token.CURRENT
+              : Token.AHEAD;
+    }
+    Decision decision = opening(settings);
+    if (decision.serves()) {
+      Set<String> family = family(own, deployment);
+      boolean detached = family.size() > 1;
+      Optional<String> relative =
+          !settings.store().isPrivate() && (detached || !hasFile)
+              ? findRelative(store, deployment, family)
+              : Optional.empty();
+      // An original that has not used its store has left no token by which to recognize it. The
+      // detachment has removed a declared store, but it could not change a copied file.
+      boolean mayBeCopied =
+          detached && !declared && !hasFile && !own.deployments().contains(deployment);
+      Relative ifNoToken = mayBeCopied ? Relative.POSSIBLE : Relative.NONE;
+      Activity rival =
+          Activity.of(
+              contested.get().equals(deployment + "/" + own.nonce()), stored.equals(silent));
+      decision =
+          decide(
+              settings,
+              new Observation.Store(
+                  relative.isPresent() ? Relative.PRESENT : ifNoToken, token, newTimeline, rival),
+              relative.orElse(file));
+    }
+    return new Examination(settings, deployment, row, own, stored, token, newTimeline, decision);
   }
 
-  private StoreAccess judge(BackupStore store, Reading reading) {
-    OwnerToken own = reading.own();
-    OwnerToken stored = reading.stored();
-    if (reading.awaitedStore().isPresent()) {
-      return new StoreAccess.Isolated(reading.awaitedStore().get());
+  private Decision decide(BackupSettings settings, Observation seen, String detail) {
+    StoreLocation location = settings.store();
+    Role role = location.isPrivate() ? Role.PRIVATE_STORE : Role.OUTSIDE;
+    return host.ownership().decide(role, seen, new Subject("", location.text(), detail));
+  }
+
+  /** A token of version 0.1.0 names no location, so the backups that are listed there stand in. */
+  private boolean remembersClaim(OwnerToken own, String deployment, StoreLocation location) {
+    if (!own.deployments().contains(deployment)) {
+      return false;
     }
-    // A store inside the data folder was copied along with the deployment.
-    if (!stores.settings().store().isPrivate()) {
-      Optional<String> isolation = host.isolation();
-      if (isolation.isPresent()) {
-        return new StoreAccess.Isolated(isolation.get());
+    return own.claimed() != null
+        ? own.claimed().equals(location.digest())
+        : !metadata
+            .list(
+                MetadataCollection.BACKUPS,
+                StoreLocation.catalogPrefix(location.text()),
+                row -> row)
+            .isEmpty();
+  }
+
+  /** Returns the IDs of this deployment, and of those from which it was detached. */
+  private Set<String> family(OwnerToken own, String deployment) {
+    Set<String> family = new HashSet<>(host.originalDeployments());
+    family.addAll(own.deployments());
+    family.add(deployment);
+    return family;
+  }
+
+  /** Returns another deployment in the store that is of the family, or was detached from it. */
+  private static Optional<String> findRelative(
+      ReadableStore store, String deployment, Set<String> family) {
+    return store.list(StoredRecords.DEPLOYMENTS).stream()
+        .map(ReadableStore.StoredObject::key)
+        .filter(key -> key.endsWith(SUFFIX))
+        .map(
+            key ->
+                key.substring(StoredRecords.DEPLOYMENTS.length(), key.length() - SUFFIX.length()))
+        .filter(other -> !other.equals(deployment))
+        .filter(other -> family.contains(other) || descendsFrom(store, other, family))
+        .findFirst();
+  }
+
+  private static boolean descendsFrom(ReadableStore store, String deployment, Set<String> family) {
+    try {
+      return storedToken(store, fileOf(deployment))
+          .filter(token -> !Collections.disjoint(token.deployments(), family))
+          .isPresent();
+    } catch (BackupException e) {
+      if (StoredRecords.isLaterFormat(e)) {
+        return false;
       }
-      Optional<StoreAccess.Detached> detached = compareWithOriginals(store, reading);
-      if (detached.isPresent()) {
-        return detached.get();
+      throw e;
+    }
+  }
+
+  // Writing
+
+  /** Checks a store now, claims it if it is new, and opens it. */
+  public BackupStore writable(BackupSettings settings) {
+    Examination seen = examine(settings);
+    for (int writes = 0; seen.needsClaim() && writes < MAX_CLAIM_WRITES; writes++) {
+      replace(seen, seen.own().term());
+      seen = examine(settings);
+    }
+    return open(seen);
+  }
+
+  /**
+   * Like {@link #writable}, for the archivers, which write every few seconds and need no metadata
+   * store. A check counts for five seconds. While the metadata store is unavailable, it counts for
+   * as long as the store has a token of the same term.
+   */
+  public BackupStore writableForArchives(BackupSettings settings) {
+    Passed last = passed;
+    if (last == null || !last.settings().equals(settings)) {
+      return writable(settings);
+    } else if (!last.recheck().hasPassed()) {
+      return stores.open(settings);
+    }
+    try {
+      return writable(settings);
+    } catch (StorageException | ServiceException e) {
+      // The owner of a later term may be a server of this history. Only the metadata store can
+      // tell.
+      if (!storedToken(stores.store(settings), fileOf(last.deployment()))
+          .map(stored -> stored.term() <= last.term())
+          .orElse(settings.store().isPrivate())) {
+        throw new BackupException(
+            "Cannot check who owns the backup store while the metadata store is unavailable.",
+            true,
+            e);
+      }
+      return pass(settings, last.deployment(), last.term());
+    }
+  }
+
+  /** Like {@link #writable}, and replaces the token, which excludes all copies made so far. */
+  public BackupStore renew(BackupSettings settings) {
+    Examination seen = examine(settings);
+    if (seen.code() == Code.OURS) {
+      replace(seen, seen.own().term());
+      return open(seen);
+    }
+    return writable(settings);
+  }
+
+  /**
+   * Starts a term, which excludes the other history. Does nothing if a token has changed.
+   *
+   * @param keep writes what must outlast the other history, before its token is replaced
+   */
+  public void takeOver(Examination seen, Consumer<BackupStore> keep) {
+    if (isStillForked(seen, examine(seen.settings()))) {
+      keep.accept(stores.open(seen.settings()));
+      Examination now = examine(seen.settings());
+      if (isStillForked(seen, now)) {
+        replace(now, Math.max(seen.own().term(), seen.stored().term()) + 1);
       }
     }
-    boolean hasToken = own.equals(stored) || own.isAfter(stored);
-    return stored.equals(OwnerToken.NONE) || (hasToken && !reading.newTimeline())
-        ? new StoreAccess.Owned()
-        : new StoreAccess.Forked(own, stored, reading.newTimeline());
   }
 
-  private Optional<StoreAccess.Detached> compareWithOriginals(BackupStore store, Reading reading) {
-    Set<String> originals = new HashSet<>(host.originalDeployments());
-    originals.addAll(reading.own().deployments());
-    originals.remove(reading.deployment());
-    for (String original : originals) {
-      if (storedToken(store, original).isPresent()) {
-        return Optional.of(StoreAccess.Detached.sharingWith(original));
-      }
-    }
-    // An original that has not used its present store has left no token by which to recognize it.
-    // The detachment has removed a declared store, but it could not change a copied file.
-    boolean unused =
-        !reading.own().deployments().contains(reading.deployment())
-            && reading.stored().equals(OwnerToken.NONE);
-    return !originals.isEmpty() && unused && !stores.isStoreDeclared()
-        ? Optional.of(StoreAccess.Detached.withUnconfirmedStore())
-        : Optional.empty();
+  private static boolean isStillForked(Examination before, Examination now) {
+    return now.isForked() && now.own().equals(before.own()) && now.stored().equals(before.stored());
   }
 
-  private void requireOwned(StoreAccess access) {
-    if (access instanceof StoreAccess.Owned) {
-      return;
+  /** Claims a store that has lost this deployment's token. Does nothing if that is back. */
+  public void reclaim(BackupSettings settings) {
+    Examination seen = examine(settings);
+    if (seen.code().offers(Decision.Choice.RECLAIM)) {
+      replace(seen, seen.own().term());
     }
-    permit = null;
-    if (access instanceof StoreAccess.Isolated isolated) {
-      throw new BackupException(
-          "Backups and archives are waiting. " + isolated.reason(), true, null);
-    }
-    throw new BackupException(
-        access instanceof StoreAccess.Detached detached
-            ? detached.problem()
-            : "Backups and archives are waiting: the home instance was rolled back, or another copy"
-                + " of this deployment uses the backup store. After a rollback they resume within a"
-                + " minute. Run recover.",
-        true,
-        null);
   }
 
-  private void replace(BackupStore store, Reading reading, long term) {
-    OwnerToken own = reading.own();
-    Set<String> deployments = new HashSet<>(own.deployments());
-    deployments.add(reading.deployment());
+  /** Like {@link #writable}, to delete the token of a deployment, which may be in the way. */
+  public BackupStore writableToRemove(BackupSettings settings) {
+    Decision decision = examine(settings).decision();
+    if (!decision.serves() && decision.code() != Code.STORE_OF_RELATIVE) {
+      throw new BackupException(decision.message(), true, null);
+    }
+    return stores.open(settings);
+  }
+
+  /** Opens a bucket for an export. A possible clone has the buckets of its original. */
+  public BackupStore writableBucket(String account, String name) {
+    Decision decision = host.ownership().outside();
+    if (!decision.serves()) {
+      throw new BackupException(decision.message(), true, null);
+    }
+    return stores.openBucket(account, name);
+  }
+
+  private BackupStore open(Examination seen) {
+    if (seen.code() != Code.OURS) {
+      passed = null;
+      throw refusal(seen.decision());
+    }
+    return pass(seen.settings(), seen.deployment(), seen.own().term());
+  }
+
+  private BackupStore pass(BackupSettings settings, String deployment, long term) {
+    passed = new Passed(settings, deployment, term, host.clock().after(RECHECK_INTERVAL));
+    return stores.open(settings);
+  }
+
+  /** Returns the retryable failure of work that a decision does not allow. */
+  public static BackupException refusal(Decision decision) {
+    return new BackupException(
+        ("Backups and archives are waiting. " + decision.message()).strip(), true, null);
+  }
+
+  private void replace(Examination seen, long term) {
+    OwnerToken own = seen.own();
     String home = metadata.home();
     // A renewal keeps the timeline, because this server may not have seen the latest one yet.
     boolean keepsTimeline =
         term == own.term()
             && own.home().equals(home)
             && own.timeline() != null
-            && !reading.newTimeline();
+            && !seen.newTimeline();
+    // The row is written first, so it remembers the claim only once a file has been seen.
+    boolean hasFile = seen.token() == Token.CURRENT || seen.token() == Token.AHEAD;
     Bytes next =
         OwnerToken.CODEC.encode(
             new OwnerToken(
                 term,
                 own.number() + 1,
                 UUID.randomUUID().toString(),
-                deployments,
+                family(own, seen.deployment()),
                 home,
-                keepsTimeline ? own.timeline() : timelines.readHome()));
+                keepsTimeline ? own.timeline() : host.timelines().readHome(),
+                hasFile ? seen.settings().store().digest() : OwnerToken.NO_CLAIM));
     try {
-      metadata.replace(COLLECTION, TOKEN, reading.row(), next);
-      store.put(fileOf(reading.deployment()), next);
+      metadata.replace(COLLECTION, TOKEN, seen.row(), next);
+      stores.open(seen.settings()).put(fileOf(seen.deployment()), next);
     } catch (StaleRevisionException e) {
       // Another server of this deployment has replaced it.
     }
   }
 
-  private static Optional<OwnerToken> storedToken(BackupStore store, String deployment) {
-    return StoredRecords.readIntact(store, fileOf(deployment), OwnerToken.CODEC::decode);
+  private static Optional<OwnerToken> storedToken(ReadableStore store, String file) {
+    return StoredRecords.readIntact(store, file, OwnerToken.CODEC::decode);
   }
 
   private static String fileOf(String deployment) {
-    return StoredRecords.DEPLOYMENTS + deployment + ".owner";
+    return StoredRecords.DEPLOYMENTS + deployment + SUFFIX;
   }
 }

@@ -2,7 +2,7 @@ package io.stillpoint.backup.config;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupException;
-import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.format.table.UnsupportedFormatException;
 import java.util.Optional;
@@ -28,7 +28,7 @@ public final class StoredRecords {
    * @throws BackupException if the store fails, or the record has another format
    * @throws UnreadableRecordException if the record is damaged
    */
-  public static <T> Optional<T> read(BackupStore store, String key, Function<Bytes, T> decoder) {
+  public static <T> Optional<T> read(ReadableStore store, String key, Function<Bytes, T> decoder) {
     try {
       return store.get(key).map(decoder);
     } catch (UnreadableRecordException e) {
@@ -56,7 +56,7 @@ public final class StoredRecords {
 
   /** Like {@link #read}, but treats a damaged file as absent. */
   public static <T> Optional<T> readIntact(
-      BackupStore store, String key, Function<Bytes, T> decoder) {
+      ReadableStore store, String key, Function<Bytes, T> decoder) {
     try {
       return read(store, key, decoder);
     } catch (UnreadableRecordException e) {

@@ -12,6 +12,7 @@ import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.Position;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
@@ -277,7 +278,7 @@ record Archive(
    *
    * @throws BackupException if it is damaged, belongs elsewhere or has an unknown format
    */
-  static Optional<Archive> load(BackupStore store, String folder) {
+  static Optional<Archive> load(ReadableStore store, String folder) {
     String prefix = "Cannot read " + folder + MANIFEST + ": ";
     Optional<Archive> archive;
     try {

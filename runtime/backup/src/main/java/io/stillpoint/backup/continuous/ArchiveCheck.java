@@ -9,7 +9,7 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.backup.store.BackupException;
-import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.backup.verify.Check;
 import io.stillpoint.backup.verify.Verification;
 import io.stillpoint.engine.changelog.ArchiveCheckpoint;
@@ -70,7 +70,7 @@ public final class ArchiveCheck extends Check {
   }
 
   private final ChangeLogs logs;
-  private final BackupStore store;
+  private final ReadableStore store;
   private final ContinuousBackups archives;
   private final long estimatedItems;
 
@@ -82,7 +82,7 @@ public final class ArchiveCheck extends Check {
 
   public ArchiveCheck(
       ChangeLogs logs,
-      BackupStore store,
+      ReadableStore store,
       ContinuousBackups archives,
       long estimatedItems,
       Verification result) {

@@ -2,7 +2,7 @@ package io.stillpoint.backup.continuous;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupException;
-import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -56,7 +56,7 @@ record ArchiveFile(String folder, long time, int count, String previous, String 
    *
    * @throws BackupException if it is missing or damaged
    */
-  List<ItemVersion> read(BackupStore store) {
+  List<ItemVersion> read(ReadableStore store) {
     return store
         .get(key())
         .filter(content -> id.equals(checksum(time, count, previous, content)))

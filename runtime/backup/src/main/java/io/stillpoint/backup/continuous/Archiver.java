@@ -3,6 +3,7 @@ package io.stillpoint.backup.continuous;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.files.DeletableFolder;
 import io.stillpoint.backup.files.Position;
 import io.stillpoint.backup.files.SavedState;
@@ -182,9 +183,9 @@ final class Archiver implements TablePoller.Task {
       takeover = context.clock().after(TAKEOVER_DELAY);
       starting = null;
     }
-    String location = context.stores().settings().store().text();
-    BackupStore store = context.stores().store(location);
-    context.ownerCheck().accept(store);
+    BackupSettings settings = context.stores().settings();
+    String location = settings.store().text();
+    BackupStore store = context.writableStore().apply(settings);
     if (seen.checkpoint().state().isEmpty()) {
       return start(seen, store, location, Optional.empty());
     }

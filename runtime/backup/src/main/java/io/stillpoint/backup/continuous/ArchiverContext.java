@@ -1,5 +1,6 @@
 package io.stillpoint.backup.continuous;
 
+import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.TableHandle;
@@ -7,7 +8,7 @@ import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.time.EngineClock;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -15,7 +16,7 @@ import java.util.function.ToLongFunction;
  * What the archivers of one server share.
  *
  * @param shared whether other servers can use the same metadata store
- * @param ownerCheck throws if the store belongs to a copy of this deployment
+ * @param writableStore opens the store of some settings, or throws if it may not be written
  * @param deployment supplies the deployment's ID; may block
  * @param knownItems estimates the items of a table without blocking; 0 if unknown
  * @param server unique to this server's run
@@ -25,7 +26,7 @@ record ArchiverContext(
     ChangeLogs logs,
     BooleanSupplier shared,
     BackupStores stores,
-    Consumer<BackupStore> ownerCheck,
+    Function<BackupSettings, BackupStore> writableStore,
     Supplier<String> deployment,
     KnownTimelines timelines,
     ToLongFunction<TableHandle> knownItems,

@@ -2,13 +2,14 @@ package io.stillpoint.backup.continuous;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.config.BackupStores;
-import io.stillpoint.backup.config.StoreAccess;
 import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.changelog.ArchiveCheckpoint;
 import io.stillpoint.engine.changelog.ChangeLogs;
@@ -27,6 +28,7 @@ import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -55,6 +57,7 @@ public final class ContinuousBackups implements AutoCloseable {
   /** The same while its archiver fails, which it may do briefly. */
   private static final Duration MAX_FAILING_LAG = Duration.ofSeconds(10);
 
+  private final FeatureHost host;
   private final BackupStores stores;
   private final TablePoller<Archiver> poller;
   private final JobMonitor monitor;
@@ -91,11 +94,13 @@ public final class ContinuousBackups implements AutoCloseable {
     }
   }
 
-  public ContinuousBackups(FeatureHost host, BackupStores stores, JobMonitor monitor) {
+  public ContinuousBackups(
+      FeatureHost host, BackupStores stores, StoreOwner owner, JobMonitor monitor) {
     this.stores = stores;
     this.monitor = monitor;
     clock = host.clock();
-    owner = new StoreOwner(host, stores);
+    this.owner = owner;
+    this.host = host;
     deployment = host::deploymentId;
     logs = host.changeLogs();
     timelines = host.timelines();
@@ -107,7 +112,7 @@ public final class ContinuousBackups implements AutoCloseable {
             logs,
             host::isShared,
             stores,
-            owner::require,
+            owner::writableForArchives,
             deployment,
             timelines,
             host::lastKnownItems,
@@ -145,7 +150,16 @@ public final class ContinuousBackups implements AutoCloseable {
 
   /** Returns a resolver that knows this server's timelines, and those of some saved states. */
   public Resolver resolver(List<SavedState> states) {
-    return new Resolver(timelines.abandoned(SavedState.abandonedIn(states)), deployment);
+    return new Resolver(timelines.abandoned(SavedState.abandonedIn(states)), this::lineage);
+  }
+
+  /** A detached clone's private store is a copy, in which the original has stopped writing. */
+  private Lineage lineage() {
+    Set<String> earlier = new HashSet<>(host.predecessors());
+    if (stores.settings().store().isPrivate()) {
+      earlier.addAll(host.originalDeployments());
+    }
+    return new Lineage(host.deploymentId(), earlier);
   }
 
   /**
@@ -154,7 +168,7 @@ public final class ContinuousBackups implements AutoCloseable {
    * @throws BackupException if the store fails
    */
   public TableArchives archives(String account, String table) {
-    BackupStore store = stores.store();
+    ReadableStore store = stores.store();
     Listing<Archive> listing = Listing.archives(store, account, table);
     // The saved states are large, and add only what this server does not know about timelines.
     boolean needsStates =
@@ -357,7 +371,7 @@ public final class ContinuousBackups implements AutoCloseable {
   public void discardArchives(Predicate<TableDefinition> deleted) {
     try {
       ArchiveCleaner.discard(
-          stores.store(),
+          owner.writable(stores.settings()),
           archive ->
               !archive.isFinal()
                   && archive.deployment().equals(deployment.get())
@@ -369,8 +383,9 @@ public final class ContinuousBackups implements AutoCloseable {
 
   private void clean() {
     try {
-      BackupStore store = stores.store();
-      if (owner.examine(store) instanceof StoreAccess.Owned) {
+      BackupSettings settings = stores.settings();
+      if (owner.examine(settings).decision().serves()) {
+        BackupStore store = owner.writable(settings);
         ArchiveCleaner.clean(store, growingFolders(), clock.instant());
         heartbeats.prune(store, growingFolders());
       }

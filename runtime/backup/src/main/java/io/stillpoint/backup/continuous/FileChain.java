@@ -5,7 +5,7 @@ import static io.stillpoint.engine.codec.FieldType.TEXT;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupException;
-import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.codec.Layout;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -38,7 +38,7 @@ record FileChain(String name, String last, long versions) {
    *
    * @throws BackupException if one is missing
    */
-  List<ArchiveFile> files(BackupStore store, String archive) {
+  List<ArchiveFile> files(ReadableStore store, String archive) {
     String folder = archive + name;
     Map<String, ArchiveFile> stored = new HashMap<>();
     store

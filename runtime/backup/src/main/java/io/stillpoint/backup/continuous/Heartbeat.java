@@ -9,6 +9,7 @@ import static io.stillpoint.engine.codec.FieldType.objectOf;
 import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.codec.CachingCodec;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
@@ -63,7 +64,7 @@ record Heartbeat(String server, Map<String, Claim> claims) {
    *
    * @throws BackupException if the store fails
    */
-  static Heartbeat load(BackupStore store, String deployment) {
+  static Heartbeat load(ReadableStore store, String deployment) {
     return StoredRecords.readIntact(store, key(deployment), FILES::decode).orElse(NONE);
   }
 
@@ -72,7 +73,7 @@ record Heartbeat(String server, Map<String, Claim> claims) {
   }
 
   /** Returns a function that extends archives by their heartbeats, reading each of those once. */
-  static UnaryOperator<Archive> extender(BackupStore store) {
+  static UnaryOperator<Archive> extender(ReadableStore store) {
     Map<String, Heartbeat> loaded = new HashMap<>();
     return archive ->
         loaded.computeIfAbsent(archive.deployment(), id -> load(store, id)).extend(archive);

@@ -2,6 +2,7 @@ package io.stillpoint.backup.continuous;
 
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.EngineClock;
@@ -43,7 +44,7 @@ final class Heartbeats {
   }
 
   /** Extends an archive by a heartbeat that is at most a few seconds old. */
-  Archive extend(Archive archive, BackupStore store) {
+  Archive extend(Archive archive, ReadableStore store) {
     if (isOutdated(archive.deployment())) {
       load(store, archive.deployment());
     }
@@ -71,7 +72,7 @@ final class Heartbeats {
     return last == null || last.expiry().hasPassed();
   }
 
-  private Heartbeat load(BackupStore store, String deployment) {
+  private Heartbeat load(ReadableStore store, String deployment) {
     Heartbeat stored = Heartbeat.load(store, deployment);
     remember(deployment, stored);
     return stored;
@@ -114,7 +115,7 @@ final class Heartbeats {
     }
   }
 
-  private static boolean isNeeded(BackupStore store, String folder, Heartbeat.Claim claim) {
+  private static boolean isNeeded(ReadableStore store, String folder, Heartbeat.Claim claim) {
     try {
       return Archive.load(store, folder)
           .filter(archive -> archive.latest().isBefore(claim.time()))

@@ -4,7 +4,7 @@ import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupException;
-import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,24 +21,24 @@ public record Listing<S extends RestoreSource>(List<S> sources, List<Damaged> da
   public record Damaged(String folder, BackupException problem) {}
 
   /** Reads all backups and archives. */
-  public static Listing<RestoreSource> all(BackupStore store) {
+  public static Listing<RestoreSource> all(ReadableStore store) {
     return join(backups(store, store.folders(BackupInfo.ROOT, 3)), archives(store));
   }
 
   /** Reads the backups and archives of all tables that have had a name. */
   static Listing<RestoreSource> all(
-      BackupStore store, String account, String table, UnaryOperator<Archive> extender) {
+      ReadableStore store, String account, String table, UnaryOperator<Archive> extender) {
     List<String> folders = store.folders(BackupInfo.ROOT + account + "/" + table + "/");
     return join(
         backups(store, folders),
         archives(store, store.folders(Archive.tableFolder(account, table)), extender));
   }
 
-  static Listing<Archive> archives(BackupStore store) {
+  static Listing<Archive> archives(ReadableStore store) {
     return archives(store, store.folders(Archive.ROOT, 3), Heartbeat.extender(store));
   }
 
-  static Listing<Archive> archives(BackupStore store, String account, String table) {
+  static Listing<Archive> archives(ReadableStore store, String account, String table) {
     return archives(
         store, store.folders(Archive.tableFolder(account, table)), Heartbeat.extender(store));
   }
@@ -48,7 +48,7 @@ public record Listing<S extends RestoreSource>(List<S> sources, List<Damaged> da
    * that decides whose it is, so such an archive may be what a loser left behind.
    */
   private static Listing<Archive> archives(
-      BackupStore store, List<String> folders, UnaryOperator<Archive> extender) {
+      ReadableStore store, List<String> folders, UnaryOperator<Archive> extender) {
     return read(
         folders,
         folder ->
@@ -56,7 +56,7 @@ public record Listing<S extends RestoreSource>(List<S> sources, List<Damaged> da
   }
 
   /** Leaves out the system backups, which only refer to archives. */
-  private static Listing<RestoreSource.Backup> backups(BackupStore store, List<String> folders) {
+  private static Listing<RestoreSource.Backup> backups(ReadableStore store, List<String> folders) {
     return read(
         folders,
         folder ->

@@ -3,8 +3,8 @@ package io.stillpoint.backup.continuous;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.store.BackupException;
-import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.HeapLimit;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.protocol.model.StoredItem;
@@ -20,7 +20,7 @@ import java.util.List;
  * of the log is one part.
  */
 final class PointInTimeSource implements ItemSource {
-  private final BackupStore store;
+  private final ReadableStore store;
   private final long end;
   private final List<ArchiveFile> files;
 
@@ -31,12 +31,12 @@ final class PointInTimeSource implements ItemSource {
   private int indexedFiles;
 
   /** Lists the files that the time needs, without reading them. */
-  PointInTimeSource(BackupStore store, String folder, Instant time) {
+  PointInTimeSource(ReadableStore store, String folder, Instant time) {
     this(store, filesFor(store, folder, time), WriteTimes.of(time));
   }
 
   /** Supplies the last version of each item in some files, of those before a time of the log. */
-  PointInTimeSource(BackupStore store, List<ArchiveFile> files, long end) {
+  PointInTimeSource(ReadableStore store, List<ArchiveFile> files, long end) {
     this.store = store;
     this.files = files;
     this.end = end;
@@ -49,7 +49,7 @@ final class PointInTimeSource implements ItemSource {
     versions = new LatestVersions(offsets.get(files.size()));
   }
 
-  private static List<ArchiveFile> filesFor(BackupStore store, String folder, Instant time) {
+  private static List<ArchiveFile> filesFor(ReadableStore store, String folder, Instant time) {
     long end = WriteTimes.of(time);
     Archive archive =
         Archive.load(store, folder)

@@ -4,7 +4,7 @@ import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.files.Position;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
-import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.format.table.TableDefinition;
 import java.time.Instant;
@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
  * Position} from this, because only the store has seen every history of the table.
  */
 public final class Predecessors {
-  private final BackupStore store;
+  private final ReadableStore store;
   private final List<RestoreSource> ofName;
   private final List<RestoreSource> ofTable;
 
@@ -26,12 +26,12 @@ public final class Predecessors {
    *
    * @throws BackupException if the store fails, or a later version has written one of them
    */
-  public Predecessors(BackupStore store, TableDefinition table) {
+  public Predecessors(ReadableStore store, TableDefinition table) {
     this(store, table, Heartbeat.extender(store));
   }
 
   /** Reads the manifests, and extends the archives by a heartbeat that is at hand. */
-  Predecessors(BackupStore store, TableDefinition table, UnaryOperator<Archive> extender) {
+  Predecessors(ReadableStore store, TableDefinition table, UnaryOperator<Archive> extender) {
     this.store = store;
     Listing<RestoreSource> listing = Listing.all(store, table.account(), table.name(), extender);
     for (Listing.Damaged unreadable : listing.damaged()) {

@@ -20,12 +20,12 @@ import java.util.stream.Stream;
  */
 public final class Resolver {
   private final Set<String> abandonedTimelines;
-  private final Supplier<String> ownDeployment;
+  private final Supplier<Lineage> own;
 
-  /** Creates a resolver. It asks for this server's deployment only if tables compete. */
-  Resolver(Set<String> abandonedTimelines, Supplier<String> ownDeployment) {
+  /** Creates a resolver for the deployment that a supplier gives, which may block. */
+  Resolver(Set<String> abandonedTimelines, Supplier<Lineage> own) {
     this.abandonedTimelines = abandonedTimelines;
-    this.ownDeployment = ownDeployment;
+    this.own = own;
   }
 
   /** Returns the sources that belong to a table. */
@@ -50,6 +50,22 @@ public final class Resolver {
     }
 
     return Optional.of(latest);
+  }
+
+  /** Returns whether this server's deployment has written a source. */
+  public boolean isOwn(RestoreSource source) {
+    return own.get().includes(source);
+  }
+
+  /** Returns whether several deployments have written the sources of one table. */
+  public static boolean isMixed(List<? extends RestoreSource> ofTable) {
+    return ofTable.stream().map(RestoreSource::deployment).distinct().count() > 1;
+  }
+
+  /** Returns the failure for a table's sources, of which the latest may be a clone's. */
+  public static BackupException competingDeployments(List<? extends RestoreSource> ofTable) {
+    return undecided(
+        "Another deployment, which may be a clone, has written data of this table.", ofTable);
   }
 
   /** Returns whether one table's sources include archives of different histories. */
@@ -90,8 +106,8 @@ public final class Resolver {
     if (tables.size() <= 1) {
       return sources;
     }
-    String own = ownDeployment.get();
-    List<S> ownTables = tables.stream().filter(table -> own.equals(table.deployment())).toList();
+    String ownId = own.get().deployment();
+    List<S> ownTables = tables.stream().filter(table -> ownId.equals(table.deployment())).toList();
     List<S> rivals = ownTables.isEmpty() ? tables : ownTables;
     S last = Collections.max(rivals, RestoreSource.ORDER);
     boolean supersedesAll =
@@ -125,12 +141,15 @@ public final class Resolver {
     return undecided("The table has several histories that cover this time.", archives);
   }
 
-  /** Lists every archive, and the last backup of each table on each timeline. */
+  /** Lists every archive, and the last backup of each table in each deployment and timeline. */
   private static BackupException undecided(String reason, List<? extends RestoreSource> sources) {
     Stream<RestoreSource> backups =
         sources.stream()
             .filter(source -> source instanceof RestoreSource.Backup)
-            .collect(Collectors.groupingBy(Resolver::timeline, Collectors.<RestoreSource>toList()))
+            .collect(
+                Collectors.groupingBy(
+                    source -> List.of(source.deployment(), timeline(source)),
+                    Collectors.<RestoreSource>toList()))
             .values()
             .stream()
             .flatMap(onTimeline -> lastOfEachTable(onTimeline).stream());

@@ -54,14 +54,34 @@ public final class TableArchives {
         .toList();
   }
 
-  /** Returns the window from which one table is restored. */
+  /** Returns the window from which a table of this deployment is restored. Ignores any clone's. */
   public Optional<RecoveryWindow> ofTable(TableId table, @Nullable Instant time) {
-    return select(Resolver.ofTable(covering(time), table), time);
+    List<Archive> own =
+        Resolver.ofTable(covering(time), table).stream().filter(this::isOwn).toList();
+    return select(own, time).flatMap(archive -> archive.window(now));
   }
 
-  /** Returns the window of the last table that has one for the time. */
-  public Optional<RecoveryWindow> ofLastTable(@Nullable Instant time) {
-    return select(resolver.lastTable(covering(time)), time);
+  /**
+   * Returns the window of the last table that has one for the time, which may be a lost
+   * deployment's.
+   *
+   * @param except the table that has the name now, or null
+   */
+  public Optional<RecoveryWindow> ofLastTable(@Nullable Instant time, @Nullable TableId except) {
+    List<Archive> earlier =
+        covering(time).stream().filter(archive -> !archive.table().id().equals(except)).toList();
+    Optional<Archive> selected = select(resolver.lastTable(earlier), time);
+    if (selected.isPresent() && !isOwn(selected.get())) {
+      List<Archive> ofTable = Resolver.ofTable(listing.sources(), selected.get().table().id());
+      if (Resolver.isMixed(ofTable)) {
+        throw Resolver.competingDeployments(ofTable);
+      }
+    }
+    return selected.flatMap(archive -> archive.window(now));
+  }
+
+  private boolean isOwn(Archive archive) {
+    return growing.contains(archive.folder()) || resolver.isOwn(archive);
   }
 
   /** Returns the window of the archive that an operator has chosen, if it has the time. */
@@ -101,7 +121,7 @@ public final class TableArchives {
     return served.isEmpty() ? covering : served;
   }
 
-  private Optional<RecoveryWindow> select(List<Archive> covering, @Nullable Instant time) {
+  private Optional<Archive> select(List<Archive> covering, @Nullable Instant time) {
     List<Archive> candidates = time == null ? covering : servedAt(time, covering);
     if (time != null && candidates.size() > 1) {
       // An archive that was continued also spans the times at which another history was served.
@@ -117,7 +137,7 @@ public final class TableArchives {
     if (time != null) {
       selected.ifPresent(archive -> requireTrustworthy(archive, time));
     }
-    return selected.flatMap(archive -> archive.window(now));
+    return selected;
   }
 
   private static void requireTrustworthy(Archive archive, Instant time) {

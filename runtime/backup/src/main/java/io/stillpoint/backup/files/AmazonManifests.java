@@ -4,6 +4,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.HeapLimit;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.format.item.BytesBuilder;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
@@ -118,7 +119,7 @@ public final class AmazonManifests {
   /**
    * Returns the data files of the export in a folder, which may have moved since it was written.
    */
-  static List<Listed> read(BackupStore store, String folder) {
+  static List<Listed> read(ReadableStore store, String folder) {
     try {
       List<Listed> files = readFiles(store, folder);
       long listed = files.stream().mapToLong(Listed::items).sum();
@@ -135,7 +136,7 @@ public final class AmazonManifests {
     }
   }
 
-  private static List<Listed> readFiles(BackupStore store, String folder) {
+  private static List<Listed> readFiles(ReadableStore store, String folder) {
     HeapLimit limit = HeapLimit.forListing(folder + FILES);
     List<Listed> files = new ArrayList<>();
     InputStream raw =
@@ -176,7 +177,7 @@ public final class AmazonManifests {
    * @throws IllegalArgumentException if it is not a JSON object
    * @throws BackupException if it is too large, or the store fails
    */
-  public static Optional<JsonFields> readSummary(BackupStore store, String folder) {
+  public static Optional<JsonFields> readSummary(ReadableStore store, String folder) {
     return store.get(folder + SUMMARY, MAX_RECORD_BYTES).map(JsonFields::parse);
   }
 }

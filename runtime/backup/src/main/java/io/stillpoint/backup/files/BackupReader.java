@@ -2,7 +2,7 @@ package io.stillpoint.backup.files;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupException;
-import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.protocol.model.ImportFormat;
 import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.validation.KeyValidation;
@@ -11,13 +11,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Reads a backup. It verifies each file's checksum before it returns any item of that file. */
-public record BackupReader(BackupStore store, Manifest manifest) implements ItemSource {
+public record BackupReader(ReadableStore store, Manifest manifest) implements ItemSource {
   /**
    * Reads the manifest in a folder, and checks that every data file is present with the right size.
    *
    * @throws BackupException if the backup is incomplete or damaged
    */
-  public static BackupReader of(BackupStore store, String folder) {
+  public static BackupReader of(ReadableStore store, String folder) {
     String key = folder + Manifest.FILE;
     Manifest manifest = Manifest.read(store, key).orElseThrow(() -> damaged(key, "is missing"));
     if (!manifest.info().folder().equals(folder)) {

@@ -2,6 +2,7 @@ package io.stillpoint.backup.files;
 
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -23,7 +24,7 @@ public final class DeletableFolder {
   private final String path;
 
   private DeletableFolder(String path, Pattern shape, String kind) {
-    if (!shape.matcher(BackupStore.requireInside(path)).matches()) {
+    if (!shape.matcher(ReadableStore.requireInside(path)).matches()) {
       throw new BackupException("'%s' is not the folder of one %s.".formatted(path, kind));
     }
     this.path = path;
@@ -65,7 +66,7 @@ public final class DeletableFolder {
   /** Like {@link #delete}, but keeps the files whose keys match. */
   public void deleteExcept(BackupStore store, Predicate<String> keep) {
     store.list(path).stream()
-        .map(BackupStore.StoredObject::key)
+        .map(ReadableStore.StoredObject::key)
         .filter(keep.negate())
         .forEach(store::delete);
     store.deletePartial(path);

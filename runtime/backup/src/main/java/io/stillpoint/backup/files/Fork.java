@@ -8,6 +8,7 @@ import io.stillpoint.backup.config.OwnerToken;
 import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.codec.RecordCodec;
 import java.util.HashSet;
 import java.util.List;
@@ -41,19 +42,19 @@ public record Fork(Set<String> folders, @Nullable SavedState state) {
   }
 
   /** Returns the keys of a deployment's forks. */
-  public static List<String> keys(BackupStore store, String deployment) {
+  public static List<String> keys(ReadableStore store, String deployment) {
     return keysBelow(store, SavedState.prefixOf(deployment));
   }
 
-  private static List<String> keysBelow(BackupStore store, String prefix) {
+  private static List<String> keysBelow(ReadableStore store, String prefix) {
     return store.list(prefix).stream()
-        .map(BackupStore.StoredObject::key)
+        .map(ReadableStore.StoredObject::key)
         .filter(key -> key.endsWith(SUFFIX))
         .toList();
   }
 
   /** Reads a fork, or returns empty if it is absent or damaged. */
-  public static Optional<Fork> loadIntact(BackupStore store, String key) {
+  public static Optional<Fork> loadIntact(ReadableStore store, String key) {
     return StoredRecords.readIntact(store, key, CODEC::decode);
   }
 
@@ -62,7 +63,7 @@ public record Fork(Set<String> folders, @Nullable SavedState state) {
    *
    * @throws BackupException if a fork is damaged, so that any folder may be among them
    */
-  public static Set<String> keptFolders(BackupStore store) {
+  public static Set<String> keptFolders(ReadableStore store) {
     Set<String> kept = new HashSet<>();
     for (String key : keysBelow(store, SavedState.ROOT)) {
       Optional<Fork> fork = loadIntact(store, key);

@@ -2,7 +2,7 @@ package io.stillpoint.backup.files;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupException;
-import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.item.write.ItemAction;
 import io.stillpoint.engine.item.write.Precondition;
 import io.stillpoint.engine.item.write.PutAction;
@@ -26,11 +26,11 @@ import java.util.stream.Stream;
 
 /** Reads the files of an import, and validates each item as PutItem does. */
 public final class ImportReader implements ItemSource {
-  private final BackupStore store;
+  private final ReadableStore store;
   private final ImportFormat format;
   private final TableDefinition table;
   private final boolean local;
-  private final List<BackupStore.StoredObject> objects;
+  private final List<ReadableStore.StoredObject> objects;
 
   /** The files to read. The checksum is null for files without a manifest. */
   private final List<AmazonManifests.Listed> files;
@@ -45,8 +45,8 @@ public final class ImportReader implements ItemSource {
    *     AnyJsonParser}, and invalid input fails the job instead of being skipped
    */
   public ImportReader(
-      BackupStore store,
-      List<BackupStore.StoredObject> objects,
+      ReadableStore store,
+      List<ReadableStore.StoredObject> objects,
       boolean useManifests,
       ImportFormat format,
       TableDefinition table,
@@ -89,9 +89,9 @@ public final class ImportReader implements ItemSource {
 
   /** Finds the exports, complete or not, to which the objects belong. */
   private static List<String> findExports(
-      BackupStore store, List<BackupStore.StoredObject> objects) {
+      ReadableStore store, List<ReadableStore.StoredObject> objects) {
     Set<String> keys =
-        objects.stream().map(BackupStore.StoredObject::key).collect(Collectors.toSet());
+        objects.stream().map(ReadableStore.StoredObject::key).collect(Collectors.toSet());
     List<String> folders =
         objects.stream()
             .map(
@@ -135,7 +135,7 @@ public final class ImportReader implements ItemSource {
   public String fingerprint() {
     MessageDigest digest = Digests.create("SHA-256");
     String separator = "";
-    for (BackupStore.StoredObject object : objects) {
+    for (ReadableStore.StoredObject object : objects) {
       digest.update(Bytes.utf8(separator + object.key() + " " + object.size()).array());
       separator = "\n";
     }

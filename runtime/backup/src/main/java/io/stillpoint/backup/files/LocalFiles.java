@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import io.stillpoint.backup.store.BackupException;
-import io.stillpoint.backup.store.BackupStore;
-import io.stillpoint.backup.store.BackupStore.StoredObject;
 import io.stillpoint.backup.store.DirectoryStore;
+import io.stillpoint.backup.store.ReadableStore;
+import io.stillpoint.backup.store.ReadableStore.StoredObject;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.model.FileFormat;
 import io.stillpoint.protocol.model.ImportFormat;
@@ -45,7 +45,7 @@ public final class LocalFiles implements ItemSource {
   }
 
   private static ImportReader reader(Path path, ImportFormat format, TableDefinition table) {
-    BackupStore parent = new DirectoryStore(requireNonNull(path.getParent()));
+    ReadableStore parent = new DirectoryStore(requireNonNull(path.getParent()));
     String name = String.valueOf(path.getFileName());
     boolean folder = Files.isDirectory(path);
     List<StoredObject> objects =

@@ -9,7 +9,7 @@ import static io.stillpoint.engine.codec.FieldType.objectOf;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.store.BackupException;
-import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.codec.UnreadableRecordException;
@@ -79,7 +79,7 @@ public record Manifest(BackupInfo info, List<DataFile> files) {
    *
    * @throws BackupException if the manifest is damaged or has another format
    */
-  public static Optional<Manifest> read(BackupStore store, String key) {
+  public static Optional<Manifest> read(ReadableStore store, String key) {
     try {
       return StoredRecords.read(store, key, Manifest::decode);
     } catch (IllegalArgumentException e) {
@@ -97,7 +97,7 @@ public record Manifest(BackupInfo info, List<DataFile> files) {
       throw new IllegalArgumentException("its checksum does not match");
     }
     Manifest manifest = CODEC.decode(json);
-    manifest.files().forEach(file -> BackupStore.requireInside(file.path()));
+    manifest.files().forEach(file -> ReadableStore.requireInside(file.path()));
     return manifest;
   }
 }

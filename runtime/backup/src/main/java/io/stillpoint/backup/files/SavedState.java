@@ -13,6 +13,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.codec.CachingCodec;
 import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Layout;
@@ -24,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -44,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param declarations by key, the details of its shared plugins, instances and settings. They are
  *     only shown, when {@code record} cannot be verified, so they need no signature
  * @param record the signed deployment record, as {@code RecordEvidence} exports it
+ * @param predecessors the deployments whose IDs the backups and archives of its tables may carry
  */
 public record SavedState(
     String deployment,
@@ -54,7 +57,8 @@ public record SavedState(
     Set<String> abandonedTimelines,
     Set<String> supersededTimelines,
     Map<String, String> declarations,
-    Optional<String> record) {
+    Optional<String> record,
+    Set<String> predecessors) {
   static final String ROOT = StoredRecords.DEPLOYMENTS;
   private static final String SUFFIX = ".json";
   private static final int FORMAT = 3;
@@ -95,9 +99,9 @@ public record SavedState(
   }
 
   /** Returns the IDs of the deployments that have saved their state in a store. */
-  public static List<String> deployments(BackupStore store) {
+  public static List<String> deployments(ReadableStore store) {
     return store.list(ROOT).stream()
-        .map(BackupStore.StoredObject::key)
+        .map(ReadableStore.StoredObject::key)
         .filter(key -> key.endsWith(SUFFIX))
         .map(key -> key.substring(ROOT.length(), key.length() - SUFFIX.length()))
         .toList();
@@ -111,7 +115,7 @@ public record SavedState(
   public record All(List<SavedState> readable, List<String> later) {}
 
   /** Reads all states of a store, and fails if one is damaged. */
-  public static All loadAll(BackupStore store) {
+  public static All loadAll(ReadableStore store) {
     List<SavedState> readable = new ArrayList<>();
     List<String> later = new ArrayList<>();
     for (String deployment : deployments(store)) {
@@ -128,7 +132,7 @@ public record SavedState(
   }
 
   /** Reads the states of a store, without the damaged ones and those of later versions. */
-  public static List<SavedState> loadAllIntact(BackupStore store) {
+  public static List<SavedState> loadAllIntact(ReadableStore store) {
     List<SavedState> states = new ArrayList<>();
     for (String deployment : deployments(store)) {
       try {
@@ -147,7 +151,7 @@ public record SavedState(
    *
    * @throws BackupException if the file is damaged
    */
-  public static Optional<SavedState> load(BackupStore store, String deployment) {
+  public static Optional<SavedState> load(ReadableStore store, String deployment) {
     String key = ROOT + deployment + SUFFIX;
     try {
       return StoredRecords.read(store, key, FILES::decode)
@@ -161,7 +165,7 @@ public record SavedState(
   }
 
   /** Like {@link #load}, but treats a damaged state as absent. */
-  public static Optional<SavedState> loadIntact(BackupStore store, String deployment) {
+  public static Optional<SavedState> loadIntact(ReadableStore store, String deployment) {
     try {
       return load(store, deployment);
     } catch (BackupException e) {
@@ -180,7 +184,7 @@ public record SavedState(
    * @throws BackupException retryable, if a key is missing, a state has an earlier format, or the
    *     store fails
    */
-  public static void requireReadable(BackupStore store) {
+  public static void requireReadable(ReadableStore store) {
     loadAllIntact(store);
   }
 
@@ -200,7 +204,7 @@ public record SavedState(
    * @return whether it had anything
    */
   public static boolean delete(BackupStore store, String deployment) {
-    List<BackupStore.StoredObject> files = store.list(prefixOf(deployment));
+    List<ReadableStore.StoredObject> files = store.list(prefixOf(deployment));
     files.forEach(file -> store.delete(file.key()));
     return !files.isEmpty();
   }
@@ -220,7 +224,8 @@ public record SavedState(
         abandonedTimelines,
         supersededTimelines,
         declarations,
-        record);
+        record,
+        predecessors);
   }
 
   private SavedState withTime(Instant newTime) {
@@ -233,7 +238,8 @@ public record SavedState(
         abandonedTimelines,
         supersededTimelines,
         declarations,
-        record);
+        record,
+        predecessors);
   }
 
   /** Returns the codec of a deployment's state. The ID is in the name of its file. */
@@ -253,6 +259,12 @@ public record SavedState(
             fields.required("supersededTimelines", IDS, SavedState::supersededTimelines),
             fields.required("declarations", mapOf(TEXT), SavedState::declarations),
             Optional.ofNullable(
-                fields.optional("record", TEXT, state -> state.record().orElse(null))));
+                fields.optional("record", TEXT, state -> state.record().orElse(null))),
+            Objects.requireNonNullElse(
+                fields.optional(
+                    "predecessors",
+                    IDS,
+                    state -> state.predecessors().isEmpty() ? null : state.predecessors()),
+                Set.of()));
   }
 }

@@ -34,13 +34,15 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /**
- * Reports the age of each table's last good backup, and warns about failing backups. Never waits
- * for the store.
+ * Reports the age of each table's last good backup, and warns about failing backups. Waits for the
+ * store only briefly, and only until the {@link StateSaver} has run.
  */
 @Component(
     service = {MetricSource.class, HealthCheck.class},
     property = "hc.name=backups")
 public final class BackupMonitor implements MetricSource, HealthCheck {
+  private static final Duration FIRST_CHECK_WAIT = Duration.ofSeconds(1);
+
   private final BackupService service;
   private final FeatureHost host;
   private final StateSaver saver;
@@ -112,6 +114,9 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
             });
 
     try {
+      if (!saver.hasRun()) {
+        service.findRefusal(FIRST_CHECK_WAIT).ifPresent(refused -> problems.add(refused.message()));
+      }
       problems.addAll(failures(service, host, BackupJob.Kind.BACKUP));
       failedDeletion().ifPresent(problems::add);
     } catch (StorageException | ServiceException | BackupException e) {

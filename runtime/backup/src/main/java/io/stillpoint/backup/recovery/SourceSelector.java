@@ -3,6 +3,7 @@ package io.stillpoint.backup.recovery;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.admin.DisasterRecovery;
+import io.stillpoint.backup.continuous.Lineage;
 import io.stillpoint.backup.continuous.Listing;
 import io.stillpoint.backup.continuous.Resolver;
 import io.stillpoint.backup.continuous.RestoreSource;
@@ -143,7 +144,9 @@ final class SourceSelector {
     try {
       List<RestoreSource> ofTable = sourcesOfTableToRestore(sources, saved);
       RestoreSource latest = resolver.latest(withData(ofTable)).orElse(null);
-      if (latest == null && !ofTable.isEmpty()) {
+      if (latest != null && mayBeOfClone(latest, ofTable, saved)) {
+        throw Resolver.competingDeployments(ofTable);
+      } else if (latest == null && !ofTable.isEmpty()) {
         return new Choice(name, null, saved, Optional.of("Its archive has no complete base copy."));
       }
       // Damaged files do not matter if they can only be of a deleted table that is not wanted.
@@ -152,6 +155,16 @@ final class SourceSelector {
     } catch (BackupException undecided) {
       return new Choice(name, null, saved, Optional.of(Throwables.message(undecided)));
     }
+  }
+
+  /** Returns whether a source is a stranger's, although the table is known to be another's too. */
+  private boolean mayBeOfClone(
+      RestoreSource source, List<RestoreSource> ofTable, SavedState.@Nullable Table saved) {
+    if (state != null && new Lineage(state.deployment(), state.predecessors()).includes(source)) {
+      return false;
+    }
+    boolean ofSavedTable = saved != null && saved.id().equals(source.table().id());
+    return ofSavedTable || (Resolver.isMixed(ofTable) && !resolver.isOwn(source));
   }
 
   /** Without a saved state, a deleted table cannot be told from a lost one. */

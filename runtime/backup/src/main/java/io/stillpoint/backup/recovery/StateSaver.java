@@ -4,17 +4,20 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.backup.BackupService;
+import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.files.Fork;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.access.KeyRecovery;
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.KnownTimelines;
+import io.stillpoint.engine.deployment.ownership.Decision;
 import io.stillpoint.engine.deployment.signed.RecordEvidence;
 import io.stillpoint.engine.deployment.signed.SavedWithdrawals;
 import io.stillpoint.engine.feature.FeatureHost;
@@ -32,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -67,6 +71,7 @@ public final class StateSaver {
   private final Scheduler scheduler;
   private volatile @Nullable String problem;
   private volatile boolean storeFailed;
+  private volatile boolean hasRun;
 
   /** Null between passes. */
   private volatile @Nullable Countdown passDue;
@@ -79,21 +84,25 @@ public final class StateSaver {
       @Reference FeatureHost host,
       @Reference BackupService service,
       @Reference KeyRecovery keys,
-      @Reference RecordEvidence evidence,
-      @Reference StoreTakeover takeover) {
+      @Reference RecordEvidence evidence) {
     this.host = host;
     this.service = service;
     this.keys = keys;
     this.evidence = evidence;
-    this.takeover = takeover;
+    takeover = new StoreTakeover(host, service);
     savedEvidence = new SavedEvidence(host, service.stores(), service, keys, evidence);
-    owner = new StoreOwner(host, service.stores());
+    owner = service.owner();
     scheduler = new Scheduler(host.clock(), "state-saver", 1);
   }
 
   @Activate
   void start() {
     scheduler.repeat(this::run, INTERVAL, INTERVAL);
+  }
+
+  /** Returns whether a pass has ended since the start, so that {@link #problem} means something. */
+  public boolean hasRun() {
+    return hasRun;
   }
 
   /** Returns why the last pass failed. */
@@ -113,10 +122,15 @@ public final class StateSaver {
   public synchronized void run() {
     passDue = host.clock().after(MAX_PASS);
     try {
-      BackupStore store = service.stores().store();
-      if (isInUse(store)) {
-        takeover.advance(store);
-        save(store);
+      BackupSettings settings = service.stores().settings();
+      ReadableStore store = service.stores().store(settings);
+      // A private store needs no claim, so an empty one is left as it is.
+      if (!settings.store().isPrivate() || !store.folders("").isEmpty()) {
+        StoreOwner.Examination seen = owner.watch(settings);
+        if (seen.code() == Decision.Code.STORE_ABANDONED) {
+          takeover.takeOver(seen);
+        }
+        save(settings, store);
         rememberLostKeys(store);
       }
       problem = null;
@@ -132,17 +146,12 @@ public final class StateSaver {
       }
     } finally {
       passDue = null;
+      hasRun = true;
     }
   }
 
-  /** An empty directory is not in use, or not mounted. A bucket counts once it is configured. */
-  private boolean isInUse(BackupStore store) {
-    boolean isBucket = service.stores().settings().store().s3() != null;
-    return isBucket || !store.folders("").isEmpty();
-  }
-
   /** Lets {@code recover} restore the keys of the histories from which the store was taken over. */
-  void rememberLostKeys(BackupStore store) {
+  void rememberLostKeys(ReadableStore store) {
     for (String key : Fork.keys(store, host.deploymentId())) {
       Fork.loadIntact(store, key)
           .map(Fork::state)
@@ -154,7 +163,7 @@ public final class StateSaver {
     }
   }
 
-  private void save(BackupStore store) {
+  private void save(BackupSettings settings, ReadableStore store) {
     // The state's time must precede all that is read for it.
     Instant now = service.now();
     List<TableRegistration> rows = host.registrations();
@@ -166,6 +175,8 @@ public final class StateSaver {
         && previous.isEmpty()
         && service.jobs().all().isEmpty()) {
       // A server that was never used leaves no state, which a recovery would offer as a choice.
+      // It claims the store nevertheless, so that it will miss a mount.
+      owner.writable(settings);
       return;
     }
     if (previous.isEmpty()) {
@@ -186,11 +197,14 @@ public final class StateSaver {
             describeDeclarations()
                 .or(() -> previous.map(SavedState::declarations))
                 .orElse(Map.of()),
-            evidence.export().or(() -> previous.flatMap(SavedState::record)));
+            evidence.export().or(() -> previous.flatMap(SavedState::record)),
+            Stream.of(host.predecessors(), host.originalDeployments())
+                .flatMap(Set::stream)
+                .collect(Collectors.toSet()));
     // The token follows the reads, so a rollback that loses any of this state loses the token too.
-    owner.renew(store);
+    BackupStore writable = owner.renew(settings);
     if (previous.isEmpty() || isOutdated(previous.get(), next)) {
-      next.save(store);
+      next.save(writable);
     }
   }
 

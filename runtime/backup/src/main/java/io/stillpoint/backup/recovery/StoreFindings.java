@@ -1,19 +1,21 @@
 package io.stillpoint.backup.recovery;
 
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.BackupService;
+import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.config.BackupStores;
-import io.stillpoint.backup.config.StoreAccess;
-import io.stillpoint.backup.config.StoreAccess.Forked;
 import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.files.Fork;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.access.KeyRecovery;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.deployment.ownership.Decision;
 import io.stillpoint.engine.deployment.signed.RecordEvidence;
 import io.stillpoint.engine.feature.FeatureHost;
 import java.util.ArrayList;
@@ -24,7 +26,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
-/** Tells {@code recover} that the backup store has seen another history of this deployment. */
+/** Tells {@code recover} why the backup store may not be written, and what a takeover has kept. */
 @Component(service = FindingSource.class)
 public final class StoreFindings implements FindingSource {
   private static final String SUBJECT = "store/backups";
@@ -41,6 +43,7 @@ public final class StoreFindings implements FindingSource {
       Then set its point-in-time recovery, TTL, stream, tags and deletion protection again.""";
 
   private final FeatureHost host;
+  private final BackupService service;
   private final BackupStores stores;
   private final StoreOwner owner;
   private final StoreTakeover takeover;
@@ -51,18 +54,18 @@ public final class StoreFindings implements FindingSource {
   @Activate
   public StoreFindings(
       @Reference FeatureHost host,
-      @Reference BackupStores stores,
-      @Reference StoreTakeover takeover,
+      @Reference BackupService service,
       @Reference StateSaver saver,
       @Reference KeyRecovery keys,
       @Reference RecordEvidence evidence) {
     this.host = host;
-    this.stores = stores;
-    this.takeover = takeover;
+    this.service = service;
+    stores = service.stores();
+    takeover = new StoreTakeover(host, service);
     this.saver = saver;
     this.keys = keys;
     this.evidence = evidence;
-    owner = new StoreOwner(host, stores);
+    owner = service.owner();
   }
 
   @Override
@@ -72,49 +75,64 @@ public final class StoreFindings implements FindingSource {
 
   @Override
   public List<Finding> findings() {
-    BackupStore store = stores.store();
-    StoreAccess access = owner.examine(store);
-    if (access instanceof StoreAccess.Isolated) {
+    BackupSettings settings = stores.settings();
+    if (!owner.opening(settings).serves()) {
+      // The cause has a finding of its own.
       return List.of();
-    } else if (access instanceof StoreAccess.Detached detached) {
-      return List.of(new Finding(SUBJECT, detached.problem(), List.of()));
     }
-    List<String> forks = Fork.keys(store, host.deploymentId());
+    StoreOwner.Examination seen = owner.examine(settings);
+    if (!seen.decision().serves() && !seen.isForked()) {
+      return List.of(refused(settings, seen.decision()));
+    }
+    ReadableStore store = stores.store(settings);
+    List<String> forks = Fork.keys(store, seen.deployment());
     List<SavedState> lost = new ArrayList<>();
     forks.forEach(key -> Fork.loadIntact(store, key).map(Fork::state).ifPresent(lost::add));
-    if (access instanceof Forked forked) {
-      SavedState.loadIntact(store, host.deploymentId()).ifPresent(lost::add);
-      return List.of(beforeTakeover(store, forked, forks, describeLosses(lost)));
+    if (seen.isForked()) {
+      SavedState.loadIntact(store, seen.deployment()).ifPresent(lost::add);
+      return List.of(beforeTakeover(seen, forks, describeLosses(lost)));
     }
     return forks.isEmpty()
         ? List.of()
-        : List.of(rolledBack(describeLosses(lost), () -> release(store, forks)));
+        : List.of(rolledBack(describeLosses(lost), () -> release(settings, forks)));
   }
 
-  private Finding beforeTakeover(
-      BackupStore store, Forked forked, List<String> forks, String losses) {
-    Runnable action =
-        () -> {
-          takeover.takeOver(store, forked);
-          List<String> all = new ArrayList<>(forks);
-          all.add(Fork.key(host.deploymentId(), forked.stored()));
-          release(store, all);
-        };
-    boolean contested = takeover.hasSeenRival(forked);
-    if (forked.newTimeline() && !contested) {
-      return rolledBack(losses, action);
-    }
-    String problem =
-        contested
-            ? "Another copy of this deployment has been writing to the backup store, so this one"
-                + " makes no backups or archives. If this one is the copy, give it a store of its own."
-            : "The backup store is ahead of the home instance, which was rolled back or is a copy."
-                + " Unless another copy still writes there, backups resume within a minute.";
-    String effect =
-        "Takes the backup store over now. Any other copy stops making backups." + RETENTION;
+  private Finding refused(BackupSettings settings, Decision decision) {
+    Remedy reclaim =
+        new Remedy(
+            "reclaim",
+            "Uses this location as it is, and stops listing the backups that are not there. If the"
+                + " store is only not mounted, new backups go to the wrong disk.",
+            Remedy.Kind.CHOICE,
+            () -> {
+              owner.reclaim(settings);
+              saver.run();
+              service.maintenance().sync();
+            });
     return new Finding(
         SUBJECT,
-        problem + losses,
+        decision.message(),
+        decision.code().offers(Decision.Choice.RECLAIM) ? List.of(reclaim) : List.of());
+  }
+
+  private Finding beforeTakeover(StoreOwner.Examination forked, List<String> forks, String losses) {
+    Runnable action =
+        () -> {
+          takeover.takeOver(forked);
+          List<String> all = new ArrayList<>(forks);
+          all.add(Fork.key(forked.deployment(), forked.stored()));
+          release(forked.settings(), all);
+        };
+    if (forked.code().offers(Decision.Choice.ACKNOWLEDGE)) {
+      return rolledBack(losses, action);
+    }
+    String effect =
+        "Takes the backup store over now. Any other copy stops making backups, even if it is the"
+            + " original, and later restores return this copy's data."
+            + RETENTION;
+    return new Finding(
+        SUBJECT,
+        forked.decision().message() + losses,
         List.of(new Remedy("take-over", effect, Remedy.Kind.CHOICE, action)));
   }
 
@@ -173,11 +191,12 @@ public final class StoreFindings implements FindingSource {
     return missing.isEmpty() ? "" : LOST_TABLES.formatted(String.join(", ", missing));
   }
 
-  private void release(BackupStore store, List<String> forks) {
-    if (!(owner.examine(store) instanceof StoreAccess.Owned)) {
+  private void release(BackupSettings settings, List<String> forks) {
+    if (owner.examine(settings).isForked()) {
       throw new AdminException(
           "Another copy has just written to the backup store. Stop it, and run recover again.");
     }
+    BackupStore store = owner.writable(settings);
     saver.rememberLostKeys(store);
     forks.forEach(store::delete);
     saver.run();

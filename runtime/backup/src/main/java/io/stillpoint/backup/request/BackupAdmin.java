@@ -281,7 +281,9 @@ public final class BackupAdmin implements Backups {
           settings.buckets().values().stream()
               .map(bucket -> bucket.location().directory())
               .filter(folder -> folder != null && Files.isWritable(folder));
-      return Stream.concat(Stream.ofNullable(settings.store().directory()), buckets).toList();
+      boolean ours = settings.store().isPrivate() || service.owner().hasPassed(settings);
+      return Stream.concat(Stream.ofNullable(ours ? settings.store().directory() : null), buckets)
+          .toList();
     } catch (BackupException e) {
       // The check "backups" reports an invalid configuration.
       return List.of();

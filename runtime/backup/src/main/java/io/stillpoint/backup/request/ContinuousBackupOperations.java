@@ -82,7 +82,7 @@ final class ContinuousBackupOperations {
         context -> {
           find(request.table(), context);
           if (request.enabled()) {
-            service.requireSharedStore();
+            service.requireWritableStore();
           } else {
             Optional<TableDefinition> sealed = service.skipSystemBackup(request.table(), context);
             if (sealed.isPresent()) {
@@ -242,10 +242,10 @@ final class ContinuousBackupOperations {
   private static Optional<RecoveryWindow> select(
       TableArchives archives, @Nullable TableId registered, @Nullable Instant time) {
     if (registered == null) {
-      return archives.ofLastTable(time);
+      return archives.ofLastTable(time, null);
     }
     Optional<RecoveryWindow> own = archives.ofTable(registered, time);
-    return own.isPresent() || time == null ? own : archives.ofLastTable(time);
+    return own.isPresent() || time == null ? own : archives.ofLastTable(time, registered);
   }
 
   /** Returns empty for a table that is gone or unavailable, provided that it has archives. */

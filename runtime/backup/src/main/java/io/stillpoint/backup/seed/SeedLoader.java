@@ -48,7 +48,7 @@ record SeedLoader(
     Seed seed = Seed.read(paths, new Parameters(host.region(), parameters), this::define);
     if (seed.tables().stream()
         .anyMatch(table -> ChangeLogSettings.of(define(table)).hasRecovery())) {
-      service.requireSharedStore();
+      service.requireWritableStore();
     }
     return seed;
   }

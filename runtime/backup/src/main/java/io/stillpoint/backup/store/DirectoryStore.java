@@ -105,7 +105,7 @@ public final class DirectoryStore implements BackupStore {
   @Override
   public List<StoredObject> list(String prefix) {
     List<StoredObject> objects = new ArrayList<>();
-    collect(BackupStore.requireInside(prefix), objects, HeapLimit.forListing(prefix));
+    collect(ReadableStore.requireInside(prefix), objects, HeapLimit.forListing(prefix));
     objects.sort(Comparator.comparing(StoredObject::key));
     return objects;
   }
@@ -191,7 +191,7 @@ public final class DirectoryStore implements BackupStore {
 
   private Path resolve(String key) {
     try {
-      Path file = root.resolve(BackupStore.requireInside(key));
+      Path file = root.resolve(ReadableStore.requireInside(key));
       if (!file.startsWith(root)) {
         throw new InvalidPathException(key, "It names a Windows drive");
       }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ class EncryptedStoreTest {
   @TempDir Path folder;
 
   private BackupStore store(boolean allowUnencrypted, String... keys) throws IOException {
-    return stores(allowUnencrypted, keys).store();
+    return TestStores.unchecked(stores(allowUnencrypted, keys));
   }
 
   private void probe(boolean allowUnencrypted, String... keys) throws IOException {
@@ -62,7 +63,7 @@ class EncryptedStoreTest {
       byte[] content = new byte[size];
       new Random(size).nextBytes(content);
       store.put("a/b", Bytes.wrap(content));
-      assertEquals(List.of(new BackupStore.StoredObject("a/b", size)), store.list("a/"));
+      assertEquals(List.of(new ReadableStore.StoredObject("a/b", size)), store.list("a/"));
       assertEquals(Optional.of(Bytes.wrap(content)), store.get("a/b"));
     }
     store.delete("a/b");

@@ -13,7 +13,7 @@ class OwnerTokenGoldenTest {
   void token() {
     assertSameBytes(
         "owner-token.json",
-        new OwnerToken(1, 7, "n1", Set.of("d1"), "main", "t1"),
+        new OwnerToken(1, 7, "n1", Set.of("d1"), "main", "t1", null),
         OwnerToken.CODEC);
   }
 }

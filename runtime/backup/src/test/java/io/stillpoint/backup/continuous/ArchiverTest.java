@@ -23,12 +23,14 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.config.TestStores;
 import io.stillpoint.backup.files.Fork;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -180,7 +182,7 @@ class ArchiverTest {
                 logs,
                 deployment.metadata::isShared,
                 stores,
-                store -> {},
+                settings -> TestStores.unchecked(stores),
                 () -> "deployment",
                 deployment.knownTimelines,
                 table -> 0,
@@ -224,7 +226,8 @@ class ArchiverTest {
     archiver.runPass();
 
     Archive archive = archiver.published().orElseThrow();
-    assertEquals(5, archive.newest().log().files(stores.store(), archive.folder()).size());
+    assertEquals(
+        5, archive.newest().log().files(TestStores.unchecked(stores), archive.folder()).size());
     assertRestores(archive());
   }
 
@@ -294,7 +297,7 @@ class ArchiverTest {
     write(7, null);
     Archive archive = archive().archive();
 
-    BackupStore store = stores.store();
+    BackupStore store = TestStores.unchecked(stores);
     assertEquals(
         List.of("", "{\"k\":{\"N\":\"7\"}}"),
         archive.newest().log().files(store, archive.folder()).stream()
@@ -308,7 +311,7 @@ class ArchiverTest {
   void keepsOnlyTheExpiredArchivesOfADeploymentWithLaterState() {
     write(1, "expired");
     String own = "deployments/" + archive().archive().deployment() + ".json";
-    BackupStore store = stores.store();
+    BackupStore store = TestStores.unchecked(stores);
     Instant muchLater = clock.instant().plus(Duration.ofDays(100));
     Bytes later = Bytes.utf8("{\"format\":99}");
     store.put("deployments/neighbor.json", later);
@@ -327,11 +330,11 @@ class ArchiverTest {
   void keepsExpiredArchiveOfAnotherFormat() {
     write(1, "kept");
     String key = archive().archive().folder() + Archive.MANIFEST;
-    BackupStore store = stores.store();
+    BackupStore store = TestStores.unchecked(stores);
     store.put(
         key,
         Bytes.utf8(store.get(key).orElseThrow().utf8().replace("\"format\":2", "\"format\":1")));
-    List<BackupStore.StoredObject> files = store.list(Archive.ROOT);
+    List<ReadableStore.StoredObject> files = store.list(Archive.ROOT);
     Instant muchLater = clock.instant().plus(Duration.ofDays(100));
 
     assertThrows(BackupException.class, () -> ArchiveCleaner.clean(store, Set.of(), muchLater));
@@ -394,8 +397,8 @@ class ArchiverTest {
       days.add(archive());
     }
     Archive archive = days.get(6).archive();
-    ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());
-    assertEquals(4, stores.store().folders(archive.folder()).size());
+    ArchiveCleaner.clean(TestStores.unchecked(stores), Set.of(), clock.instant());
+    assertEquals(4, TestStores.unchecked(stores).folders(archive.folder()).size());
     days.subList(3, 7).forEach(this::assertRestores);
     assertEquals(
         days.subList(5, 7),
@@ -405,7 +408,7 @@ class ArchiverTest {
                     archive.window(clock.instant()).orElseThrow().contains(day.archive().latest()))
             .toList());
     clock.advance(Duration.ofDays(4));
-    ArchiveCleaner.clean(stores.store(), Set.of(archive.folder()), clock.instant());
+    ArchiveCleaner.clean(TestStores.unchecked(stores), Set.of(archive.folder()), clock.instant());
     assertRestores(days.get(6));
     // The archive of a lost deployment waits for its recovery.
     SavedState.Table saved = new SavedState.Table(archive.table().id(), "", "", "", null);
@@ -418,9 +421,10 @@ class ArchiverTest {
             Set.of(),
             Set.of(),
             Map.of(),
-            Optional.empty())
-        .save(stores.store());
-    ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());
+            Optional.empty(),
+            Set.of())
+        .save(TestStores.unchecked(stores));
+    ArchiveCleaner.clean(TestStores.unchecked(stores), Set.of(), clock.instant());
     assertRestores(days.get(6));
     // So does that of a table whose instance is lost, while its deployment keeps running.
     saved = new SavedState.Table(archive.table().id(), "", "", "", archive.table());
@@ -433,13 +437,14 @@ class ArchiverTest {
             Set.of(),
             Set.of(),
             Map.of(),
-            Optional.empty())
-        .save(stores.store());
-    ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());
+            Optional.empty(),
+            Set.of())
+        .save(TestStores.unchecked(stores));
+    ArchiveCleaner.clean(TestStores.unchecked(stores), Set.of(), clock.instant());
     assertRestores(days.get(6));
-    SavedState.delete(stores.store(), "lost");
-    ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());
-    assertEquals(List.of(), stores.store().list(Archive.ROOT));
+    SavedState.delete(TestStores.unchecked(stores), "lost");
+    ArchiveCleaner.clean(TestStores.unchecked(stores), Set.of(), clock.instant());
+    assertEquals(List.of(), TestStores.unchecked(stores).list(Archive.ROOT));
   }
 
   @Test
@@ -500,7 +505,7 @@ class ArchiverTest {
     write(0, "lost");
     beforeRange =
         request -> {
-          if (stores.store().list(Archive.ROOT).stream()
+          if (TestStores.unchecked(stores).list(Archive.ROOT).stream()
               .anyMatch(file -> file.key().contains("/base/"))) {
             beforeRange = later -> {};
             rollBack.run();
@@ -632,12 +637,13 @@ class ArchiverTest {
     clock.advance(Duration.ofDays(4));
     Point branch = archive();
 
-    ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());
+    ArchiveCleaner.clean(TestStores.unchecked(stores), Set.of(), clock.instant());
 
-    assertEquals(Optional.empty(), Archive.load(stores.store(), parent.folder()));
+    assertEquals(Optional.empty(), Archive.load(TestStores.unchecked(stores), parent.folder()));
     assertRestores(branch);
-    ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant().plus(Duration.ofDays(4)));
-    assertEquals(List.of(), stores.store().list(Archive.ROOT));
+    ArchiveCleaner.clean(
+        TestStores.unchecked(stores), Set.of(), clock.instant().plus(Duration.ofDays(4)));
+    assertEquals(List.of(), TestStores.unchecked(stores).list(Archive.ROOT));
   }
 
   @Test
@@ -659,9 +665,10 @@ class ArchiverTest {
     write(1, "of a lost timeline");
     Point point = archive();
     new Fork(Set.of(point.archive().folder()), null)
-        .saveIfAbsent(stores.store(), "deployments/d.0-1.fork");
+        .saveIfAbsent(TestStores.unchecked(stores), "deployments/d.0-1.fork");
 
-    ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant().plus(Duration.ofDays(4)));
+    ArchiveCleaner.clean(
+        TestStores.unchecked(stores), Set.of(), clock.instant().plus(Duration.ofDays(4)));
 
     assertRestores(point);
   }
@@ -683,9 +690,9 @@ class ArchiverTest {
       archive();
     }
     Point point = archive();
-    BackupStore store = stores.store();
+    BackupStore store = TestStores.unchecked(stores);
     List<String> keys =
-        store.list(Archive.ROOT).stream().map(BackupStore.StoredObject::key).toList();
+        store.list(Archive.ROOT).stream().map(ReadableStore.StoredObject::key).toList();
     for (String key : keys) {
       Bytes intact = store.get(key).orElseThrow();
       byte[] flipped = intact.array().clone();
@@ -736,7 +743,7 @@ class ArchiverTest {
         TableDocument.decode(
             Bytes.utf8(document.replace(TABLE.id().toString(), TableId.random().toString())));
     Archive foreign = Archive.start(other, clock.instant(), own.position());
-    foreign.publish(stores.store());
+    foreign.publish(TestStores.unchecked(stores));
     Archive forged =
         new Archive(
             foreign.id(),
@@ -752,7 +759,8 @@ class ArchiverTest {
 
     archiver.runPass();
 
-    assertEquals(foreign, Archive.load(stores.store(), foreign.folder()).orElseThrow());
+    assertEquals(
+        foreign, Archive.load(TestStores.unchecked(stores), foreign.folder()).orElseThrow());
   }
 
   /** Runs passes until the current time is restorable. */
@@ -776,7 +784,8 @@ class ArchiverTest {
   }
 
   private ItemSource prepare(Point point, Instant time) {
-    ItemSource source = new PointInTimeSource(stores.store(), point.archive().folder(), time);
+    ItemSource source =
+        new PointInTimeSource(TestStores.unchecked(stores), point.archive().folder(), time);
     assertTrue(source.prepare(Deadline.after(Duration.ofMinutes(1))));
     return source;
   }

@@ -76,7 +76,8 @@ class BackupFilesGoldenTest {
             Set.of("t1"),
             Set.of("t2"),
             Map.of("instance/main", "instance main of com.acme: host=db"),
-            Optional.of("signed")),
+            Optional.of("signed"),
+            Set.of()),
         SavedState.codec("d1"));
   }
 

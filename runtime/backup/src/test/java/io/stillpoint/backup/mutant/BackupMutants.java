@@ -120,7 +120,7 @@ final class BackupMutants {
                 "OPS-5/kept")
             .edit(
                 "backup/files/DeletableFolder.java",
-                "!shape.matcher(BackupStore.requireInside(path)).matches()",
+                "!shape.matcher(ReadableStore.requireInside(path)).matches()",
                 "false"),
         Mutant.ofEngine(
                 "deletes a backup on the word of the catalog",

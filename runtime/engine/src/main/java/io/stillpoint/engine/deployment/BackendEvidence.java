@@ -1,6 +1,9 @@
 package io.stillpoint.engine.deployment;
 
 import io.stillpoint.api.backend.LocalEvidence;
+import io.stillpoint.engine.deployment.ownership.Decision;
+import io.stillpoint.engine.deployment.ownership.Decision.Subject;
+import io.stillpoint.engine.deployment.ownership.Observation;
 import java.io.IOException;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
@@ -12,9 +15,14 @@ import org.osgi.service.component.annotations.Reference;
 public final class BackendEvidence implements LocalEvidence {
   private final LocalState state;
   private final KnownDatabases databases;
+  private final OwnershipGuard guard;
 
   @Activate
-  public BackendEvidence(@Reference LocalState state, @Reference KnownDatabases databases) {
+  public BackendEvidence(
+      @Reference LocalState state,
+      @Reference KnownDatabases databases,
+      @Reference OwnershipGuard guard) {
+    this.guard = guard;
     this.state = state;
     this.databases = databases;
   }
@@ -36,7 +44,15 @@ public final class BackendEvidence implements LocalEvidence {
 
   @Override
   public Optional<String> creationRefusal(String instance, String location) {
-    return databases.creationRefusal(instance, location);
+    Decision decision =
+        guard.decide(
+            new Observation.NoDatabase(databases.expectedAt(instance, location)),
+            new Subject(
+                instance, databases.locationOf(instance), location + " is missing or empty"));
+    // Only an operator can overrule this answer, so a reason to wait is left to the admission.
+    return decision.code().outcome() == Decision.Outcome.WAIT
+        ? Optional.empty()
+        : decision.problem();
   }
 
   @Override

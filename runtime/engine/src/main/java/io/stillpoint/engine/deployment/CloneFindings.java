@@ -7,6 +7,7 @@ import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.deployment.ownership.Decision;
 import io.stillpoint.engine.deployment.timeline.InstanceRecord;
 import io.stillpoint.engine.deployment.timeline.UnconfirmedMove;
 import io.stillpoint.support.concurrent.Wait;
@@ -31,6 +32,7 @@ public final class CloneFindings implements FindingSource {
   private final BackendDirectory backends;
   private final InstanceContents contents;
   private final Timelines timelines;
+  private final OwnershipGuard guard;
   private final DeploymentId id;
   private final OriginalsDeclarations declarations;
 
@@ -39,6 +41,7 @@ public final class CloneFindings implements FindingSource {
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
       @Reference Timelines timelines,
+      @Reference OwnershipGuard guard,
       @Reference InstanceContents contents,
       @Reference DeploymentId id,
       @Reference OriginalsDeclarations declarations) {
@@ -46,6 +49,7 @@ public final class CloneFindings implements FindingSource {
     this.contents = contents;
     this.metadata = metadata;
     this.timelines = timelines;
+    this.guard = guard;
     this.id = id;
     this.declarations = declarations;
   }
@@ -57,7 +61,11 @@ public final class CloneFindings implements FindingSource {
 
   @Override
   public List<Finding> findings() {
-    return timelines.unconfirmedMove().map(this::describe).stream().toList();
+    // The choice is stored in the home, so a finding about the home must be settled first.
+    return guard.outside().code().offers(Decision.Choice.DETACH)
+            && backends.isServing(metadata.home())
+        ? timelines.unconfirmedMove().map(this::describe).stream().toList()
+        : List.of();
   }
 
   private Finding describe(UnconfirmedMove move) {
@@ -75,15 +83,17 @@ public final class CloneFindings implements FindingSource {
     Remedy confirm =
         new Remedy(
             "move",
-            "Takes over the other databases, the triggers, the migrations and the backup store."
-                + " Choose this only if no server will use the database at the old address again.",
+            "Takes over the original's other databases, triggers, migrations and backup store. If the"
+                + " original still runs, its functions get this copy's changes too. Choose this only"
+                + " if no server will use the original's home again.",
             Remedy.Kind.CHOICE,
             () -> confirm(move));
     return new Finding(
         SUBJECT,
-        "%s It was registered at %s."
-            .formatted(
-                InstanceRecord.MAY_BE_CLONE, String.join(" and ", new TreeSet<>(move.from()))),
+        move.from().isEmpty()
+            ? "The home has replaced one that may have been a clone, whose original may be in use."
+            : "The home's database is at a new address, and may be a clone. It was registered at %s."
+                .formatted(String.join(" and ", new TreeSet<>(move.from()))),
         List.of(confirm, detach));
   }
 
@@ -96,7 +106,7 @@ public final class CloneFindings implements FindingSource {
   private void awaitInstances() {
     List<String> needed =
         contents.instancesWithTables(deadline()).stream()
-            .filter(instance -> timelines.exclusion(instance).isEmpty())
+            .filter(instance -> guard.opening(instance).serves())
             .toList();
     Wait.until(deadline(), POLL_INTERVAL, () -> needed.stream().allMatch(backends::isServing));
   }

@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.deployment.KnownDatabases.Binding;
 import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -40,23 +41,26 @@ public final class DeploymentId {
     return identity(deadline).deployment();
   }
 
-  /**
-   * Returns the original's ID if this deployment is a detached clone, as its database carries it.
-   */
+  /** Returns the IDs of the deployments that this one has left, if it is a detached clone. */
   public Set<String> originals(Deadline deadline) {
     return Set.copyOf(identity(deadline).detached().values());
   }
 
+  /** Returns the IDs of the deployments whose lost or unused home this one has replaced. */
+  public Set<String> predecessors(Deadline deadline) {
+    return identity(deadline).inherited();
+  }
+
   private StoreIdentity identity(Deadline deadline) {
-    return databases
-        .boundStore()
-        .or(
-            () ->
-                databases
-                    .lastStore()
-                    .filter(
-                        last -> databases.isHomeVerified() && databases.isHome(metadata.home())))
-        .orElseGet(() -> load(deadline));
+    Binding binding = databases.binding();
+    if (binding instanceof Binding.Bound bound) {
+      return bound.store();
+    }
+    return binding instanceof Binding.Provisional unused
+            && databases.isHomeVerified()
+            && metadata.isHome(unused.home())
+        ? unused.store()
+        : load(deadline);
   }
 
   private StoreIdentity load(Deadline deadline) {

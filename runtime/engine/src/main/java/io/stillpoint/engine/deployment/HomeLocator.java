@@ -213,7 +213,7 @@ public final class HomeLocator {
   private Lease<CoordinationStore> leaseVerified() {
     String name = home.get();
     Lease<CoordinationStore> lease = backends.leaseCoordination(name);
-    boolean boundElsewhere = databases.boundStore().isPresent() && !databases.isHome(name);
+    boolean boundElsewhere = databases.isBound() && !databases.isHome(name);
     if (verifies && (boundElsewhere || !backends.admission().isAdmitted(name))) {
       lease.close();
       throw unverified(name);
@@ -222,11 +222,9 @@ public final class HomeLocator {
   }
 
   static ServiceException unverified(String home) {
-    return new ServiceException(ErrorType.SERVICE_UNAVAILABLE, notAdmitted(home));
-  }
-
-  static String notAdmitted(String home) {
-    return "The home instance '" + home + "' has not been admitted. See backend:list.";
+    return new ServiceException(
+        ErrorType.SERVICE_UNAVAILABLE,
+        "The home instance '" + home + "' has not been admitted. See backend:list.");
   }
 
   /** Makes the next lease look for a marker first. */

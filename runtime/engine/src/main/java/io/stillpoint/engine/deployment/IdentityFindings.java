@@ -123,7 +123,7 @@ public final class IdentityFindings implements FindingSource {
   private Optional<Finding> wrongHome() {
     String name = home.get();
     String effect =
-        "Gives up the previous metadata store, and uses the store on '%s'. If that is new, it begins a new deployment, which can adopt the tables that are left. Access keys that this server knows as revoked are revoked there too."
+        "Gives up the previous metadata store, and uses the store on '%s'. If that is new, it begins a new deployment, which can adopt the tables that are left, and delete them. Choose this only if no other server still uses the previous store. Access keys that this server knows as revoked are revoked there too."
             .formatted(name);
     Remedy abandon =
         new Remedy("abandon", effect, Remedy.Kind.DISCARDS_WRITES, () -> abandonFor(name));

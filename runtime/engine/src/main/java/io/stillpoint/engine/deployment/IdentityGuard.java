@@ -8,6 +8,7 @@ import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ChangeGuard;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.deployment.ownership.Observation.Kinship;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.metadata.GenericStore;
@@ -35,7 +36,8 @@ public final class IdentityGuard implements ChangeGuard {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final BackendDirectory backends;
-  private final CloneGuard cloneGuard;
+  private final OwnershipGuard guard;
+  private final HomeLocator homeLocator;
   private final Metadata metadata;
   private final KnownDatabases databases;
   private final InstanceVerifier verifier;
@@ -47,13 +49,15 @@ public final class IdentityGuard implements ChangeGuard {
   public IdentityGuard(
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
-      @Reference CloneGuard cloneGuard,
+      @Reference OwnershipGuard guard,
+      @Reference HomeLocator homeLocator,
       @Reference KnownDatabases databases,
       @Reference InstanceVerifier verifier,
       @Reference ServerRegistry servers,
       @Reference Timelines timelines,
       @Reference InstanceContents contents) {
-    this.cloneGuard = cloneGuard;
+    this.guard = guard;
+    this.homeLocator = homeLocator;
     this.backends = backends;
     this.metadata = metadata;
     this.databases = databases;
@@ -98,10 +102,13 @@ public final class IdentityGuard implements ChangeGuard {
   public Optional<String> homeProblem(String instance) {
     if (isHome(instance)) {
       return Optional.empty();
-    } else if (databases.boundStore().isPresent()) {
-      return Optional.of(
-          databases.homeRefusal(
-              "home=" + instance + " names another instance (home:move moves the store)"));
+    } else if (databases.isBound()) {
+      return verifier
+          .decideOnHome(
+              instance,
+              Kinship.NONE,
+              "home=" + instance + " names another instance (home:move moves the store)")
+          .problem();
     } else if (databases.isUsed(metadata.home())) {
       return Optional.of(
           "home=%s: the metadata store on '%s' is in use.".formatted(instance, metadata.home()));
@@ -157,6 +164,12 @@ public final class IdentityGuard implements ChangeGuard {
 
   @Override
   public Optional<String> openingProblem(String instance) {
-    return cloneGuard.openingProblem(instance);
+    boolean leadsToStore =
+        isHome(instance)
+            || homeLocator
+                .deadEnd()
+                .filter(end -> end.hop().marker().peer().equals(instance))
+                .isPresent();
+    return leadsToStore ? Optional.empty() : guard.opening(instance).problem();
   }
 }

@@ -8,6 +8,7 @@ import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.deployment.ownership.Decision;
 import io.stillpoint.engine.deployment.timeline.Timeline;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
@@ -26,7 +27,7 @@ public final class InstanceFindings implements FindingSource {
 
   private final BackendDirectory backends;
   private final Metadata metadata;
-  private final ServerRegistry servers;
+  private final OwnershipGuard guard;
   private final Timelines timelines;
   private final Jobs jobs;
 
@@ -34,12 +35,12 @@ public final class InstanceFindings implements FindingSource {
   public InstanceFindings(
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
-      @Reference ServerRegistry servers,
+      @Reference OwnershipGuard guard,
       @Reference Timelines timelines,
       @Reference Jobs jobs) {
     this.backends = backends;
     this.metadata = metadata;
-    this.servers = servers;
+    this.guard = guard;
     this.timelines = timelines;
     this.jobs = jobs;
   }
@@ -56,7 +57,7 @@ public final class InstanceFindings implements FindingSource {
         .distinct()
         // Without the metadata store, nothing can be decided about the other instances.
         .filter(instance -> metadata.isHome(instance) || backends.isServing(metadata.home()))
-        .filter(instance -> timelines.exclusion(instance).isEmpty())
+        .filter(instance -> guard.opening(instance).serves())
         .flatMap(instance -> examine(instance).stream())
         .toList();
   }
@@ -64,7 +65,12 @@ public final class InstanceFindings implements FindingSource {
   private Optional<Finding> examine(String instance) {
     return backends.isServing(instance)
         ? timelines.unacknowledgedRollback(instance).map(timeline -> rolledBack(instance, timeline))
-        : backends.admission().refusal(instance).map(reason -> refused(instance, reason));
+        : backends
+            .admission()
+            .refusal(instance)
+            .flatMap(reason -> timelines.examine(instance, Deadline.after(TIMEOUT)))
+            .filter(decision -> !decision.serves())
+            .map(decision -> refused(instance, decision));
   }
 
   private Finding rolledBack(String instance, Timeline timeline) {
@@ -99,36 +105,22 @@ public final class InstanceFindings implements FindingSource {
         : " These jobs from before the rollback have not ended: " + resumed + ".";
   }
 
-  private Finding refused(String instance, String reason) {
-    if (isServedElsewhere(instance)) {
-      return new Finding(
-          "instance/" + instance,
-          reason
-              + " Another server serves the registered database (see server:list). To abandon"
-              + " that database, first stop the servers that use it.",
-          List.of());
-    }
+  private Finding refused(String instance, Decision decision) {
     Remedy accept =
         new Remedy(
             "accept",
-            "Serves this database on a new timeline, without the writes that it lacks. Deletes nothing.",
+            "Serves this database on a new timeline, without the writes that it lacks. Deletes"
+                + " nothing now, but clients can then change and delete its tables.",
             Remedy.Kind.DISCARDS_WRITES,
-            () -> accept(instance, reason));
-    return new Finding("instance/" + instance, reason, List.of(accept));
+            () -> accept(instance, decision));
+    return new Finding(
+        "instance/" + instance,
+        decision.message(),
+        decision.code().offers(Decision.Choice.ACCEPT) ? List.of(accept) : List.of());
   }
 
-  /** The store of a refused home is a copy too, and says nothing about the other servers. */
-  private boolean isServedElsewhere(String instance) {
-    if (metadata.isHome(instance)) {
-      return false;
-    }
-    return servers.running(Deadline.after(TIMEOUT)).stream()
-        .anyMatch(server -> server.serving().contains(instance));
-  }
-
-  private void accept(String instance, String reason) {
-    if (!backends.admission().refusal(instance).equals(Optional.of(reason))
-        || isServedElsewhere(instance)) {
+  private void accept(String instance, Decision planned) {
+    if (!timelines.examine(instance, Deadline.after(TIMEOUT)).equals(Optional.of(planned))) {
       throw new AdminException(
           "The instance '" + instance + "' has just changed. Run recover again.");
     }

@@ -12,6 +12,12 @@ import io.stillpoint.engine.backend.InstanceProperties;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.Verdict;
 import io.stillpoint.engine.codec.UnreadableRecordException;
+import io.stillpoint.engine.deployment.KnownDatabases.Binding;
+import io.stillpoint.engine.deployment.ownership.Decision;
+import io.stillpoint.engine.deployment.ownership.Decision.Subject;
+import io.stillpoint.engine.deployment.ownership.Evidence.Role;
+import io.stillpoint.engine.deployment.ownership.Observation;
+import io.stillpoint.engine.deployment.ownership.Observation.Kinship;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.metadata.StoreLostException;
@@ -27,21 +33,19 @@ import org.osgi.service.component.annotations.Reference;
  *
  * <ul>
  *   <li>No {@linkplain FormatCheck earlier build} has written it.
- *   <li>The home instance has the metadata store that this server is {@linkplain KnownDatabases
- *       bound} to.
+ *   <li>The home instance has the metadata store that this server {@linkplain KnownDatabases
+ *       remembers}.
  *   <li>Every other instance belongs to the deployment of that store.
  *   <li>Every instance is on its registered {@linkplain Timelines timeline}.
  *   <li>A new version of its backend has passed the {@linkplain VersionGate compatibility check}.
  * </ul>
  *
+ * <p>This class gathers the evidence in stages, and {@link OwnershipGuard} decides after each.
+ *
  * <p>Methods that take a time limit block, and fail as {@link Metadata} does. Thread-safe.
  */
 @Component(service = InstanceVerifier.class)
 public final class InstanceVerifier {
-  private static final String FOLDER_OF_CLONE =
-      "This data folder belongs to a detached copy of the deployment on the instance '%s', and would"
-          + " bring the copy's access keys and revocations there. Correct the settings, or start the"
-          + " server with a new data folder.";
 
   private final BackendDirectory backends;
   private final Metadata metadata;
@@ -49,7 +53,7 @@ public final class InstanceVerifier {
   private final HomeLocator homeLocator;
   private final Timelines timelines;
   private final InstanceContents contents;
-  private final LocalState state;
+  private final OwnershipGuard guard;
   private final VersionGate gate;
 
   @Activate
@@ -60,7 +64,7 @@ public final class InstanceVerifier {
       @Reference HomeLocator homeLocator,
       @Reference Timelines timelines,
       @Reference InstanceContents contents,
-      @Reference LocalState state,
+      @Reference OwnershipGuard guard,
       @Reference VersionGate gate) {
     this.gate = gate;
     this.metadata = metadata;
@@ -69,7 +73,7 @@ public final class InstanceVerifier {
     this.timelines = timelines;
     this.contents = contents;
     this.backends = backends;
-    this.state = state;
+    this.guard = guard;
   }
 
   /**
@@ -80,16 +84,9 @@ public final class InstanceVerifier {
    */
   public void admit(Lease<StorageEngine> lease, Duration timeout) {
     String name = lease.properties().name();
-    Optional<String> damage = state.damage();
-    if (damage.isPresent()) {
-      backends.admission().decide(lease, Verdict.pending(damage.get()));
-      return;
-    } else if (!metadata.isHome(name)) {
-      requireVerifiedHome();
-    }
-    Optional<String> excluded = timelines.exclusion(name);
-    if (excluded.isPresent()) {
-      backends.admission().decide(lease, Verdict.refused(excluded.get()));
+    Decision opening = guard.opening(name);
+    if (!opening.serves()) {
+      backends.admission().decide(lease, OwnershipGuard.verdictOf(opening));
       return;
     }
     Optional<String> outdated = FormatCheck.refusal(name, lease.service(), Deadline.after(timeout));
@@ -115,16 +112,21 @@ public final class InstanceVerifier {
     Deadline deadline = Deadline.after(timeout);
     String name = lease.properties().name();
     try (Lease<CoordinationStore> store = backends.leaseCoordination(name)) {
-      Optional<String> problem =
-          storeProblem(name, lease.properties().location(), store.service(), deadline);
+      Decision decision =
+          decideOnHome(
+              name,
+              lease.properties().location(),
+              lease.properties().durable(),
+              store.service(),
+              deadline);
       if (!metadata.isHome(name)) {
         // The store was located elsewhere meanwhile, which causes another attempt.
         return;
-      } else if (isOriginal(store.service(), deadline)) {
-        backends.admission().reject(lease, FOLDER_OF_CLONE.formatted(name));
+      } else if (decision.code().offers(Decision.Choice.ABANDON)) {
+        backends.admission().rejectUntilRecovered(lease, Obstacle.WRONG_HOME, decision.message());
         return;
-      } else if (problem.isPresent()) {
-        backends.admission().rejectUntilRecovered(lease, Obstacle.WRONG_HOME, problem.get());
+      } else if (!decision.serves()) {
+        backends.admission().reject(lease, decision.message());
         return;
       }
       StoreIdentity identity =
@@ -133,7 +135,7 @@ public final class InstanceVerifier {
       // Tells the backend what to expect when it reconnects.
       lease.service().join(identity.deployment(), deadline);
       if (databases.lastStore().filter(last -> !identity.continues(last)).isPresent()) {
-        Witness.forgetAll(state);
+        databases.forgetStamps();
       }
       Verdict verdict = verifyVersionAndTimeline(lease, version, timeout);
       if (verdict.equals(Verdict.ADMITTED)) {
@@ -150,9 +152,12 @@ public final class InstanceVerifier {
   private void admitOther(
       Lease<StorageEngine> lease, VersionGate.Attempt version, Duration timeout) {
     String name = lease.properties().name();
-    Optional<String> problem = membershipProblem(name, lease.service(), Deadline.after(timeout));
-    if (problem.isPresent()) {
-      backends.admission().reject(lease, problem.get());
+    Decision membership = join(name, lease.service(), Deadline.after(timeout));
+    if (membership.code() == Decision.Code.OTHER_DEPLOYMENT) {
+      backends.admission().reject(lease, membership.message());
+      return;
+    } else if (!membership.serves()) {
+      backends.admission().decide(lease, OwnershipGuard.verdictOf(membership));
       return;
     }
     Verdict verdict = verifyVersionAndTimeline(lease, version, timeout);
@@ -174,60 +179,46 @@ public final class InstanceVerifier {
     return verdict;
   }
 
-  /** Until then, the deployment ID could be that of the wrong metadata store. */
-  private void requireVerifiedHome() {
+  /** Compares the store in a home with the one that this server remembers. */
+  private Decision decideOnHome(
+      String home, String location, boolean durable, CoordinationStore store, Deadline deadline) {
+    // A home in memory could not keep the doubt about a possible clone.
+    Kinship kinship =
+        durable ? databases.kinship(StoreIdentity.read(store, deadline)) : Kinship.UNRELATED;
+    return decideOnHome(
+        home,
+        kinship,
+        databases.isHome(home)
+            ? (location.isEmpty() ? "its database" : location) + " does not hold it"
+            : "the home is now '" + home + "', which does not hold it");
+  }
+
+  /** Decides on a home. The finding is a clause for the message, and says what is there instead. */
+  Decision decideOnHome(String home, Kinship kinship, String finding) {
+    return databases.binding() instanceof Binding.Bound bound
+        ? guard.decide(
+            Role.HOME,
+            new Observation.HomeId(kinship, true),
+            new Subject(bound.home(), bound.location(), finding))
+        : guard.decide(
+            Role.HOME, new Observation.HomeId(kinship, false), new Subject(home, "", finding));
+  }
+
+  /** Lets a database join this deployment, unless it has joined another. */
+  private Decision join(String instance, StorageEngine storage, Deadline deadline) {
     if (!databases.isHomeVerified()) {
+      // The deployment ID could be that of the wrong metadata store.
       throw HomeLocator.unverified(metadata.home());
     }
-  }
-
-  /** Returns whether this server's deployment began as a clone of a store. */
-  private boolean isOriginal(CoordinationStore store, Deadline deadline) {
-    return StoreIdentity.read(store, deadline)
-        .map(StoreIdentity::deployment)
-        .filter(databases::hasLeft)
-        .isPresent();
-  }
-
-  /** Returns why a store cannot be this server's metadata store, or empty if it can. */
-  private Optional<String> storeProblem(
-      String home, String location, CoordinationStore store, Deadline deadline) {
-    StoreIdentity bound = databases.boundStore().orElse(null);
-    if (bound == null
-        || StoreIdentity.read(store, deadline)
-            .filter(found -> found.continues(bound) || wasDetachedMeanwhile(found))
-            .isPresent()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        databases.homeRefusal(
-            databases.isHome(home)
-                ? (location.isEmpty() ? "its database" : location) + " does not hold it"
-                : "the home is now '" + home + "', which does not hold it"));
-  }
-
-  /**
-   * A server of a clone follows it to its new ID. A server of the original does not. The rows are
-   * unsigned, so they must not lead back to a former ID: the server has given up its copy of that
-   * record, and would accept a replayed one.
-   */
-  private boolean wasDetachedMeanwhile(StoreIdentity found) {
-    return !found.detached().isEmpty()
-        && timelines.wasOnPossibleClone()
-        && !databases.hasLeft(found.deployment());
-  }
-
-  /** Lets a database join this deployment, and returns a problem if it has joined another. */
-  private Optional<String> membershipProblem(
-      String instance, StorageEngine storage, Deadline deadline) {
-    requireVerifiedHome();
     StoreIdentity own = databases.lastStore().orElseThrow();
     String joined = storage.join(own.deployment(), deadline);
-    return own.owns(instance, joined, backends.isShared(instance))
-        ? Optional.empty()
-        : Optional.of(
-            "Backend instance '%s' belongs to deployment %s, but this server belongs to deployment %s. Give the instance its own database or, if it is the home instance of other servers, make it this server's home instance too."
-                .formatted(instance, joined, own.deployment()));
+    return guard.decide(
+        new Observation.Membership(own.owns(instance, joined, backends.isShared(instance))),
+        new Subject(
+            instance,
+            "",
+            "deployment %s, but this server belongs to deployment %s"
+                .formatted(joined, own.deployment())));
   }
 
   /** Takes the first look at an instance's store. Returns false if that rejects the instance. */
@@ -266,13 +257,12 @@ public final class InstanceVerifier {
   /** Returns whether an instance is the home, or has replaced a home that was since restored. */
   private boolean leadsToStore(InstanceProperties instance, Deadline deadline) {
     boolean home = metadata.isHome(instance.name());
-    StoreIdentity bound = databases.boundStore().orElse(null);
-    if (home || !instance.durable() || bound == null) {
+    if (home || !instance.durable() || !(databases.binding() instanceof Binding.Bound bound)) {
       return home;
     }
     try (Lease<CoordinationStore> store = backends.leaseCoordination(instance.name())) {
       return StoreIdentity.read(store.service(), deadline)
-              .filter(found -> found.continues(bound) && !bound.continues(found))
+              .filter(found -> found.continues(bound.store()) && !bound.store().continues(found))
               .isPresent()
           && MoveMarker.read(store.service(), deadline).isEmpty();
     }
@@ -290,27 +280,34 @@ public final class InstanceVerifier {
       StorageEngine storage,
       @Nullable CoordinationStore store,
       Deadline deadline) {
-    // A running server does not change to another deployment, even before it has data.
-    boolean byStore =
-        metadata.isHome(instance)
-            && (databases.boundStore().isPresent() || !databases.isHomeVerified());
+    Decision opening = guard.opening(instance);
+    if (!opening.serves()) {
+      return opening.problem();
+    }
     return FormatCheck.refusal(instance, storage, deadline)
-        .or(
-            () ->
-                byStore
-                    ? storeProblem(instance, location, requireNonNull(store), deadline)
-                    : membershipProblem(instance, storage, deadline))
-        .or(() -> timelineProblem(instance, location, storage, deadline));
+        .or(() -> decideOnProposed(instance, location, storage, store, deadline).problem());
   }
 
-  private Optional<String> timelineProblem(
-      String instance, String location, StorageEngine storage, Deadline deadline) {
-    return !databases.isUsed(instance) || timelines.isUpToDate(instance, storage, deadline)
-        ? Optional.empty()
-        : Optional.of(
-            ("The instance '%s' holds data, but %s is another database or an outdated copy. To move"
-                    + " the data, swap the tables, or stop the servers before you copy it.")
-                .formatted(instance, location.isEmpty() ? "the new database" : location));
+  private Decision decideOnProposed(
+      String instance,
+      String location,
+      StorageEngine storage,
+      @Nullable CoordinationStore store,
+      Deadline deadline) {
+    // A running server does not change to another deployment, even before it has data.
+    boolean byStore =
+        metadata.isHome(instance) && (databases.isBound() || !databases.isHomeVerified());
+    Decision byId =
+        byStore
+            ? decideOnHome(instance, location, true, requireNonNull(store), deadline)
+            : join(instance, storage, deadline);
+    if (!byId.serves()) {
+      return byId;
+    }
+    return guard.decide(
+        new Observation.Proposed(
+            databases.isUsed(instance), timelines.isUpToDate(instance, storage, deadline)),
+        new Subject(instance, location.isEmpty() ? "the new database" : location, ""));
   }
 
   /** Notices what other servers have done: moved or detached the store, or placed tables. */
@@ -332,6 +329,6 @@ public final class InstanceVerifier {
     return last != null
         && StoreIdentity.read(store, deadline)
             .map(found -> !found.deployment().equals(last.deployment()))
-            .orElse(databases.boundStore().isEmpty());
+            .orElse(!databases.isBound());
   }
 }

@@ -11,11 +11,16 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.deployment.ownership.Observation.Contents;
+import io.stillpoint.engine.deployment.ownership.Observation.Kinship;
+import io.stillpoint.engine.deployment.timeline.InstanceRecord;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -28,10 +33,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers in the {@link LocalState} where this server's data is, so that a wrong setting cannot
- * replace it with an empty database (OPS-5). The server is <em>bound</em> to its metadata store
- * once that is durable and has held a table or a key. Until then there is nothing to lose, and any
- * store will do.
+ * Remembers in the {@link LocalState} which databases this server has used (OPS-5). It decides
+ * nothing, and only supplies evidence.
+ *
+ * <p>Suppose that a typo points a server at an empty database. That database looks like a new
+ * installation, and only this memory shows that it has replaced one with data. A newcomer who has
+ * no data yet may change databases freely, so the server's {@link Binding} says how much is at
+ * stake.
  *
  * <p>Thread-safe. Reads do not block. A failure to save is logged, and repeated with the next
  * change.
@@ -40,10 +48,24 @@ import org.slf4j.LoggerFactory;
 public final class KnownDatabases {
   private static final Logger LOG = LoggerFactory.getLogger(KnownDatabases.class);
 
+  /** How this server is tied to a metadata store. */
+  sealed interface Binding {
+    /** The server has never used one. */
+    record None() implements Binding {}
+
+    /** The store is in memory, or has never held a table or a key. Any other will do. */
+    record Provisional(String home, StoreIdentity store) implements Binding {}
+
+    /** The store has held data, and the server must not serve without it. */
+    record Bound(String home, String location, StoreIdentity store) implements Binding {}
+
+    /** An operator has given the store up. An empty one that replaces it inherits its instances. */
+    record Abandoned(StoreIdentity store) implements Binding {}
+  }
+
   /**
-   * What is remembered.
+   * The stored form, from which the {@link Binding} follows.
    *
-   * @param home the instance that holds the store; null if there is none, or it was abandoned
    * @param locations those of the durable instances, as their backends describe them
    * @param used the instances that hold data
    */
@@ -62,8 +84,16 @@ public final class KnownDatabases {
                     fields.required("locations", mapOf(TEXT), Facts::locations),
                     fields.required("used", setOf(TEXT), Facts::used)));
 
-    boolean isBound() {
-      return home != null && used.contains(home) && locations.containsKey(home);
+    Binding binding() {
+      if (store == null) {
+        return new Binding.None();
+      } else if (home == null) {
+        return new Binding.Abandoned(store);
+      }
+      String location = locations.get(home);
+      return location != null && used.contains(home)
+          ? new Binding.Bound(home, location, store)
+          : new Binding.Provisional(home, store);
     }
 
     Facts withUsed(Stream<String> instances) {
@@ -78,6 +108,13 @@ public final class KnownDatabases {
   private final LocalState state;
   private final LocalState.Section<Set<String>> formerIds;
   private final LocalState.Section<Facts> saved;
+  private final Map<String, LocalState.Section<Optional<InstanceRecord>>> witnesses =
+      new ConcurrentHashMap<>();
+
+  /**
+   * The deployment ID of a possible clone, from the loss of that home until the next is stamped.
+   */
+  private final LocalState.Section<Optional<String>> lostClone;
 
   /** Changed only while synchronized. Unlike the saved facts, these cover instances in memory. */
   private volatile Facts facts;
@@ -93,6 +130,7 @@ public final class KnownDatabases {
     saved = state.section("databases", Facts.CODEC, new Facts(null, null, Map.of(), Set.of()));
     facts = saved.get();
     formerIds = state.section("formerDeployments", FORMER_IDS, Set.of());
+    lostClone = state.text("lostClone");
   }
 
   /** Returns whether an instance holds tables, or a metadata store that has been used. */
@@ -123,9 +161,12 @@ public final class KnownDatabases {
     save(facts.withUsed(Stream.concat(kept, Stream.concat(holders.stream(), home))));
   }
 
-  /** Returns the instance that holds the {@link #boundStore}. */
-  Optional<String> boundHome() {
-    return Optional.of(facts).filter(Facts::isBound).map(Facts::home);
+  Binding binding() {
+    return facts.binding();
+  }
+
+  boolean isBound() {
+    return binding() instanceof Binding.Bound;
   }
 
   boolean isHome(String instance) {
@@ -142,29 +183,77 @@ public final class KnownDatabases {
     return Optional.ofNullable(facts.store());
   }
 
-  /** Returns the metadata store without which this server must not serve, if it is bound. */
-  Optional<StoreIdentity> boundStore() {
-    return Optional.of(facts).filter(Facts::isBound).map(Facts::store);
+  /** Returns the record that this server has last verified for an instance, in any run. */
+  Optional<InstanceRecord> lastSeen(String instance) {
+    return witnesses.computeIfAbsent(instance, name -> Witness.section(state, name)).get();
+  }
+
+  /**
+   * Returns whether the home that this server has last used may be a clone, or has replaced one.
+   *
+   * @param home the configured name of the home, which may have changed since
+   */
+  boolean isOnPossibleClone(String home) {
+    List<InstanceRecord> homes =
+        Stream.concat(Stream.of(home), Stream.ofNullable(facts.home()))
+            .flatMap(name -> lastSeen(name).stream())
+            .toList();
+    return homes.isEmpty()
+        ? lostClone.get().isPresent()
+        : homes.stream().anyMatch(record -> record.move() != null);
+  }
+
+  /** Compares the ID in a home, which is empty if it has none, with the one that is remembered. */
+  Kinship kinship(Optional<StoreIdentity> inHome) {
+    StoreIdentity found = inHome.orElse(null);
+    StoreIdentity last = facts.store();
+    if (found == null) {
+      return Kinship.NONE;
+    } else if (last == null) {
+      return Kinship.UNRELATED;
+    } else if (formerIds.get().contains(found.deployment())
+        || last.detached().containsValue(found.deployment())) {
+      // Even if it claims to be detached: the rows are unsigned, and back under a former ID the
+      // server would accept any record that was ever signed under it.
+      return Kinship.ORIGINAL;
+    } else if (found.continues(last)) {
+      return binding() instanceof Binding.Abandoned ? Kinship.UNRELATED : Kinship.SAME;
+    } else if (found.inherited().contains(last.deployment())) {
+      return Kinship.SUCCESSOR;
+    }
+    return found.detached().isEmpty() ? Kinship.UNRELATED : Kinship.DETACHED;
+  }
+
+  /** Returns what an instance would lose if it initialized an empty database at a location. */
+  Contents expectedAt(String instance, String location) {
+    if (isBound() && isHome(instance)) {
+      return Contents.METADATA_STORE;
+    }
+    // An empty database at the known location is a rollback, which the stamps reveal.
+    String known = locationOf(instance);
+    return isUsed(instance) && !known.isEmpty() && !known.equals(location)
+        ? Contents.TABLES
+        : Contents.NOTHING;
+  }
+
+  /** Returns where an instance's database was, or an empty string if that is unknown. */
+  String locationOf(String instance) {
+    return facts.locations().getOrDefault(instance, "");
   }
 
   /** Records where the verified metadata store is. A bound server stays bound. */
   synchronized void setHome(String instance, StoreIdentity store) {
-    boundStore()
-        .map(StoreIdentity::deployment)
-        .filter(id -> !id.equals(store.deployment()))
-        .ifPresent(this::addFormerId);
+    if (binding() instanceof Binding.Bound bound
+        && !bound.store().deployment().equals(store.deployment())) {
+      addFormerId(bound.store().deployment());
+    }
+    if (lostClone.get().isPresent() && lastSeen(instance).isPresent()) {
+      lostClone.setWithoutSync(Optional.empty());
+    }
     Facts next = new Facts(instance, store, facts.locations(), facts.used());
     save(
-        facts.isBound()
-            ? next.withUsed(Stream.concat(next.used().stream(), Stream.of(instance)))
-            : next);
+        isBound() ? next.withUsed(Stream.concat(next.used().stream(), Stream.of(instance))) : next);
     homeVerified = true;
-  }
-
-  /** Returns whether this server, or its deployment, has left another one by a detachment. */
-  boolean hasLeft(String deployment) {
-    return formerIds.get().contains(deployment)
-        || lastStore().filter(store -> store.detached().containsValue(deployment)).isPresent();
   }
 
   /** The save of the new ID syncs this too. */
@@ -189,38 +278,22 @@ public final class KnownDatabases {
     save(new Facts(facts.home(), facts.store(), locations, facts.used()));
   }
 
+  /** Forgets the stamps of the metadata store that the server leaves, but not a doubt about it. */
+  synchronized void forgetStamps() {
+    Facts known = facts;
+    if (known.home() != null && known.store() != null && isOnPossibleClone(known.home())) {
+      lostClone.set(Optional.of(known.store().deployment()));
+    }
+    Witness.forgetAll(state);
+  }
+
   /** Gives up the metadata store, and the stamps that were registered in it. */
   synchronized void abandonHome() {
-    Witness.forgetAll(state);
+    forgetStamps();
     homeVerified = false;
     save(
         new Facts(null, facts.store(), facts.locations(), Set.of())
             .withUsed(facts.used().stream().filter(instance -> !isHome(instance))));
-  }
-
-  /** Returns why an instance must not initialize an empty database, or empty if it may. */
-  Optional<String> creationRefusal(String instance, String location) {
-    String known = facts.locations().getOrDefault(instance, "");
-    if (facts.isBound() && isHome(instance)) {
-      return Optional.of(homeRefusal(location + " is missing or empty"));
-    } else if (isUsed(instance) && !known.isEmpty() && !known.equals(location)) {
-      return Optional.of(
-          "There are tables on the instance '%s' in %s, but %s is missing or empty. Correct the settings, or restore the database. To abandon the tables, start the server with these settings and run recover."
-              .formatted(instance, known, location));
-    }
-    return Optional.empty();
-  }
-
-  /**
-   * Explains why a bound server refuses a home.
-   *
-   * @param finding a clause about the refused database
-   */
-  String homeRefusal(String finding) {
-    Facts known = facts;
-    String location = known.locations().getOrDefault(String.valueOf(known.home()), "");
-    return "This server's metadata store is on the instance '%s'%s, but %s. Correct the settings, or restore the database. To abandon the metadata store, start the server with these settings and run recover."
-        .formatted(known.home(), location.isEmpty() ? "" : " in " + location, finding);
   }
 
   private void save(Facts next) {

@@ -17,11 +17,9 @@ public final class LastHomePublisher {
   /** The framework unregisters the service when the engine stops. */
   @Activate
   public LastHomePublisher(BundleContext context, @Reference KnownDatabases databases) {
-    databases
-        .boundHome()
-        .ifPresent(
-            home ->
-                context.registerService(
-                    Object.class, home, FrameworkUtil.asDictionary(Map.of(PROPERTY, home))));
+    if (databases.binding() instanceof KnownDatabases.Binding.Bound bound) {
+      context.registerService(
+          Object.class, bound.home(), FrameworkUtil.asDictionary(Map.of(PROPERTY, bound.home())));
+    }
   }
 }

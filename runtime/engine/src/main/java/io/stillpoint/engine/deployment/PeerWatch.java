@@ -1,5 +1,6 @@
 package io.stillpoint.engine.deployment;
 
+import io.stillpoint.engine.deployment.ownership.Observation.Activity;
 import io.stillpoint.engine.deployment.timeline.History;
 import io.stillpoint.engine.deployment.timeline.InstanceRecord;
 import io.stillpoint.engine.time.Countdown;
@@ -8,9 +9,10 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches an instance's record for signs of other servers while this server doubts its own
- * database. It compares no clocks: a server counts as live if it changes the record. Not
- * thread-safe.
+ * Watches for signs of other servers while this server doubts an instance's database. It compares
+ * no clocks. A <em>peer</em> is live if it changes the instance's record in the metadata store. A
+ * <em>stranger</em> has another home, and is live if the database's stamp rises while that record's
+ * stays the same. Not thread-safe.
  */
 final class PeerWatch {
   /** How long the record must stay unchanged to show that no server sees its timeline. */
@@ -26,6 +28,17 @@ final class PeerWatch {
   private long stamp;
 
   private record Start(String address, String timeline, long heartbeats, long stamp) {}
+
+  /** Null while nothing suggests a stranger. */
+  private @Nullable Stamps stamps;
+
+  /**
+   * The database's stamp, as it was last read.
+   *
+   * @param raised whether it has risen since the address and the registered stamp last changed
+   */
+  private record Stamps(
+      String address, long registered, long found, boolean raised, Countdown still) {}
 
   PeerWatch(EngineClock clock) {
     this.clock = clock;
@@ -50,6 +63,19 @@ final class PeerWatch {
     heartbeats = registered.heartbeats();
   }
 
+  /** Records the numbers of the registered stamp and of the database's, and says what they show. */
+  Activity observeStrangers(String address, long registered, long found) {
+    Stamps last = stamps;
+    boolean same =
+        last != null && last.address().equals(address) && last.registered() == registered;
+    if (last == null || !same || found != last.found()) {
+      boolean raised = last != null && same && found > last.found();
+      last = new Stamps(address, registered, found, raised, clock.after(QUIET_PERIOD));
+      stamps = last;
+    }
+    return Activity.of(last.raised(), last.still().hasPassed());
+  }
+
   /** Discards the quiet time so far, because whatever hindered a check may hinder the others. */
   void restartTimer() {
     quiet = clock.after(QUIET_PERIOD);
@@ -57,6 +83,7 @@ final class PeerWatch {
 
   void end() {
     start = null;
+    stamps = null;
   }
 
   /** Stays true if that server stops, so that its restart does not let a copy take over. */

@@ -4,7 +4,7 @@ import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
-import io.stillpoint.engine.deployment.timeline.InstanceRecord;
+import io.stillpoint.engine.deployment.ownership.Decision;
 import io.stillpoint.engine.deployment.timeline.Timeline;
 import java.util.List;
 import java.util.Map;
@@ -28,12 +28,15 @@ public final class RollbackCheck implements HealthCheck, MetricSource {
   private final BackendDirectory backends;
   private final KnownDatabases databases;
   private final Timelines timelines;
+  private final OwnershipGuard guard;
 
   @Activate
   public RollbackCheck(
       @Reference BackendDirectory backends,
       @Reference KnownDatabases databases,
-      @Reference Timelines timelines) {
+      @Reference Timelines timelines,
+      @Reference OwnershipGuard guard) {
+    this.guard = guard;
     this.backends = backends;
     this.databases = databases;
     this.timelines = timelines;
@@ -41,11 +44,11 @@ public final class RollbackCheck implements HealthCheck, MetricSource {
 
   @Override
   public Result execute() {
-    if (timelines.unconfirmedMove().isPresent()) {
+    Decision outside = guard.outside();
+    if (outside.code().outcome() == Decision.Outcome.ISOLATE) {
       return new Result(
           Result.Status.WARN,
-          InstanceRecord.MAY_BE_CLONE
-              + " Other instances, triggers, migrations and backups wait. Run recover.");
+          outside.message() + " Other instances, triggers, migrations and backups wait.");
     }
     String warnings =
         instances().stream()

@@ -14,6 +14,8 @@ import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +35,8 @@ import java.util.stream.Stream;
  * @param moves a nonce for each move of the store, oldest first. A counter would not do, because it
  *     repeats after an aborted move or a restore
  * @param inherited the IDs of the deployments whose lost or unused store this one has replaced
- * @param detached if this deployment began as a clone, the original's ID by the name of the
- *     instance that was cloned
+ * @param detached if this deployment began as a clone, the IDs that it has left. The one that the
+ *     home's database carries is under the home's name, and each other is its own key
  */
 record StoreIdentity(
     String deployment, List<String> moves, Set<String> inherited, Map<String, String> detached) {
@@ -144,7 +146,12 @@ record StoreIdentity(
 
   /** Returns the identity of a new deployment that keeps only the home's database. */
   StoreIdentity afterDetaching(String home, String joined) {
-    return new StoreIdentity(random(), moves, Set.of(), Map.of(home, joined));
+    Map<String, String> left = new HashMap<>();
+    Stream.of(Set.of(deployment), inherited, detached.values())
+        .flatMap(Collection::stream)
+        .forEach(id -> left.put(id, id));
+    left.put(home, joined);
+    return new StoreIdentity(random(), moves, Set.of(), left);
   }
 
   private static String random() {

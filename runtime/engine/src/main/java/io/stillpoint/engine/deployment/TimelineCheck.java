@@ -8,6 +8,13 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.Verdict;
+import io.stillpoint.engine.deployment.ownership.Decision;
+import io.stillpoint.engine.deployment.ownership.Decision.Code;
+import io.stillpoint.engine.deployment.ownership.Decision.Subject;
+import io.stillpoint.engine.deployment.ownership.Observation;
+import io.stillpoint.engine.deployment.ownership.Observation.Activity;
+import io.stillpoint.engine.deployment.ownership.Observation.Address;
+import io.stillpoint.engine.deployment.ownership.Observation.Gap;
 import io.stillpoint.engine.deployment.timeline.History;
 import io.stillpoint.engine.deployment.timeline.InstanceRecord;
 import io.stillpoint.engine.deployment.timeline.StampEntry;
@@ -19,14 +26,15 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Instant;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares one database with its instance's registered history, and acts on the result. See
- * docs/internals/timelines.md.
+ * Compares one database with its instance's registered history, has {@link OwnershipGuard} decide,
+ * and records what may serve. See docs/internals/timelines.md.
  *
  * <p>Every change goes to the database first and to the metadata store second, and the check reads
  * them in the opposite order. The right database is therefore never behind the registered stamp,
@@ -39,6 +47,7 @@ final class TimelineCheck {
   private static final Logger LOG = LoggerFactory.getLogger(TimelineCheck.class);
 
   private final EngineClock clock;
+  private final OwnershipGuard guard;
   private final Metadata metadata;
   private final ServerRegistry servers;
   private final InstanceContents contents;
@@ -49,6 +58,7 @@ final class TimelineCheck {
 
   TimelineCheck(
       EngineClock clock,
+      OwnershipGuard guard,
       Metadata metadata,
       ServerRegistry servers,
       InstanceContents contents,
@@ -57,6 +67,7 @@ final class TimelineCheck {
       PeerWatch peers,
       Deadline deadline) {
     this.clock = clock;
+    this.guard = guard;
     this.metadata = metadata;
     this.servers = servers;
     this.contents = contents;
@@ -80,17 +91,43 @@ final class TimelineCheck {
     }
   }
 
+  /**
+   * A decision, and how to record it.
+   *
+   * @param serve writes the stamp, address or timeline with which the database serves
+   */
+  record Examination(Decision decision, Consumer<Code> serve) {}
+
   /** Decides whether the database may serve. If it may, this stamps it. */
   Verdict verify() {
+    Examination found = examine();
+    Code code = found.decision().code();
+    try {
+      if (found.decision().serves()) {
+        found.serve().accept(code);
+      }
+    } catch (StorageException | ServiceException e) {
+      if (e instanceof StaleRevisionException
+          || (code != Code.ROLLED_BACK && code != Code.REPLACED)) {
+        throw e;
+      }
+      // Without its timeline, the database must stop serving.
+      found = incomplete("Its database lacks the last stamp. " + Throwables.message(e));
+    }
+    return OwnershipGuard.verdictOf(found.decision());
+  }
+
+  /** Gathers the evidence and decides. Does not write to the database. */
+  Examination examine() {
     VersionedRow row;
     try {
       row = readRow();
     } catch (StorageException | ServiceException e) {
       peers.restartTimer();
-      return verifyByWitness(witness.get().orElseThrow(() -> e));
+      return examineByWitness(witness.get().orElseThrow(() -> e));
     }
     if (row == null) {
-      return verifyUnregistered();
+      return examineUnregistered();
     }
     Reading reading;
     try {
@@ -98,25 +135,29 @@ final class TimelineCheck {
     } catch (StorageException e) {
       peers.restartTimer();
       if (hasNewTimeline(row)) {
-        return pending("Another server has started a new timeline.");
+        return incomplete("Another server has started a new timeline.");
       }
       throw e;
     }
     History found = reading.entry().history();
     if (found != null && found.continues(reading.expected().history())) {
-      return verifyAddress(reading, found);
+      return examineAddress(reading, found);
     }
     try {
-      return verifyDivergence(reading);
-    } catch (StaleRevisionException e) {
-      throw e;
+      return examineGap(reading);
     } catch (StorageException | ServiceException e) {
-      return pending("Its database lacks the last stamp. " + Throwables.message(e));
+      return incomplete("Its database lacks the last stamp. " + Throwables.message(e));
     }
   }
 
-  /** Makes the database the instance's, whatever it lacks. It must then be verified again. */
+  /**
+   * Makes the database the instance's, whatever it lacks, provided that the decision still offers
+   * that choice. The database must then be verified again.
+   */
   Verdict choose() {
+    if (!examine().decision().code().offers(Decision.Choice.ACCEPT)) {
+      throw ServiceException.validation("The instance has just changed. Run recover again.");
+    }
     VersionedRow row = readRow();
     if (row == null) {
       registerFirst(StampEntry.read(target.storage(), target.name(), deadline));
@@ -125,7 +166,7 @@ final class TimelineCheck {
       History chosen = branch(reading, Cause.CHOICE);
       register(reading, relocate(reading.expected(), chosen).seen(chosen).acknowledge());
     }
-    return pending("An operator has chosen its database.");
+    return OwnershipGuard.verdictOf(incomplete("An operator has chosen its database.").decision());
   }
 
   /** Ends a timeline because of outside evidence of a rollback, unless it has ended already. */
@@ -139,7 +180,8 @@ final class TimelineCheck {
           && found.continues(expected.history())
           && found.current().id().equals(timeline)
           && isRegisteredAddress(expected)) {
-        return verifyRollback(reading);
+        startTimeline(reading, Code.ROLLED_BACK);
+        return Verdict.ADMITTED;
       }
     }
     return verify();
@@ -183,37 +225,56 @@ final class TimelineCheck {
     return next;
   }
 
-  private Verdict verifyByWitness(InstanceRecord last) {
+  private Examination examineByWitness(InstanceRecord last) {
     History found = StampEntry.read(target.storage(), target.name(), deadline).history();
     return found != null && found.continues(last.history()) && isRegisteredAddress(last)
-        ? Verdict.ADMITTED
-        : pending("Its database has changed, and the metadata store is unavailable.");
+        ? decide(new Observation.HasStamp(Address.REGISTERED, Activity.NONE), "", code -> {})
+        : incomplete("Its database has changed, and the metadata store is unavailable.");
   }
 
   /** Handles a new instance, a new metadata store, and a database that could not be stamped yet. */
-  private Verdict verifyUnregistered() {
+  private Examination examineUnregistered() {
     InstanceRecord last = witness.get().orElse(null);
     if (last != null) {
       // The metadata store was rolled back to before the instance's first stamp.
       createRow(last);
-      return verify();
+      return examine();
     }
     StampEntry entry = StampEntry.read(target.storage(), target.name(), deadline);
-    if (entry.history() == null && !isHome() && lacksItsTables()) {
-      return refusedUnlessChosen("has none of the instance's tables");
-    }
+    History found = entry.history();
+    return decide(
+        new Observation.Unregistered(
+            found == null && !isHome() && lacksItsTables(), strangersAhead(0, found)),
+        "",
+        code -> registerFirstIfWritable(entry));
+  }
+
+  private void registerFirstIfWritable(StampEntry entry) {
     try {
       registerFirst(entry);
     } catch (StaleRevisionException e) {
       throw e;
     } catch (StorageException e) {
       // A read-only database must still serve reads. The next check tries again.
-      if (isHome() && moveUnderAnotherName() != null) {
+      if (isHome() && inheritedDoubt() != null) {
         throw e;
       }
       LOG.debug("Cannot stamp the instance '{}' yet: {}", target.name(), e.getMessage());
     }
-    return Verdict.ADMITTED;
+  }
+
+  /** Our servers register each stamp before they write the next, so one may be unregistered. */
+  private Activity strangersAhead(long registered, @Nullable History found) {
+    return found != null && found.stamp().number() > registered + 1
+        ? watchStrangers(registered, found)
+        : Activity.NONE;
+  }
+
+  /** A database that serves already stays with this deployment, and the later comer gives way. */
+  private Activity watchStrangers(long registered, @Nullable History found) {
+    return found == null || isHome() || !target.shared() || target.admitted()
+        ? Activity.NONE
+        : peers.observeStrangers(target.address(), registered, found.stamp().number());
   }
 
   private boolean lacksItsTables() {
@@ -230,13 +291,14 @@ final class TimelineCheck {
       entry.replace(history, now(), deadline);
     }
     InstanceRecord first = InstanceRecord.first(history, target.address());
-    createRow(isHome() ? first.withMove(moveUnderAnotherName()) : first);
+    createRow(isHome() ? first.withMove(inheritedDoubt()) : first);
   }
 
   /**
-   * Recognizes a clone that a server has given another instance name. Returns null if it is none.
+   * Recognizes an unregistered home that is a clone under another instance name, or has replaced a
+   * possible clone. Returns null if it is neither.
    */
-  private @Nullable UnconfirmedMove moveUnderAnotherName() {
+  private @Nullable UnconfirmedMove inheritedDoubt() {
     for (var other : target.call(store -> Timelines.readAll(store, deadline)).entrySet()) {
       InstanceRecord record = other.getValue();
       History found = StampEntry.read(target.storage(), other.getKey(), deadline).history();
@@ -245,7 +307,9 @@ final class TimelineCheck {
             .move();
       }
     }
-    return null;
+    return guard.outside().code() == Code.POSSIBLE_CLONE
+        ? new UnconfirmedMove(Set.of(), 0, false)
+        : null;
   }
 
   private void createRow(InstanceRecord record) {
@@ -259,18 +323,33 @@ final class TimelineCheck {
    * Handles a database that has the expected stamp. So does a fresh copy, which must not win the
    * race for the next stamp. At a new address, the server therefore lets the others stamp first.
    */
-  private Verdict verifyAddress(Reading reading, History found) {
+  private Examination examineAddress(Reading reading, History found) {
+    return decide(
+        new Observation.HasStamp(
+            addressOf(reading, found),
+            strangersAhead(reading.expected().history().stamp().number(), found)),
+        "",
+        code -> stamp(reading, found, code));
+  }
+
+  private Address addressOf(Reading reading, History found) {
+    if (isRegisteredAddress(reading.expected())) {
+      return Address.REGISTERED;
+    }
+    peers.observe(target.address(), reading.registered(), found);
+    if (peers.hasSeenNewStamp()) {
+      return Address.ALIAS;
+    }
+    return isUnusedByOthers() && !isReportedAsServing() ? Address.ONLY : Address.UNPROVEN;
+  }
+
+  private void stamp(Reading reading, History found, Code code) {
     InstanceRecord record = reading.expected();
-    if (!isRegisteredAddress(record)) {
-      peers.observe(target.address(), reading.registered(), found);
-      if (peers.hasSeenNewStamp()) {
-        record = record.alsoAt(target.address());
-      } else if (isUnusedByOthers() && !isReportedAsServing()) {
-        LOG.info("The instance '{}' is now at {}", target.name(), target.describe());
-        record = relocate(record, found);
-      } else {
-        return pending("Its address is new, so another server must stamp the database first.");
-      }
+    if (code == Code.ALIAS) {
+      record = record.alsoAt(target.address());
+    } else if (code == Code.MOVED) {
+      LOG.info("The instance '{}' is now at {}", target.name(), target.properties().location());
+      record = relocate(record, found);
     }
     History latest = found.equals(record.history()) ? stampIfWritable(reading, found) : found;
     try {
@@ -286,7 +365,6 @@ final class TimelineCheck {
       witness.set(reading.expected());
     }
     peers.end();
-    return Verdict.ADMITTED;
   }
 
   private InstanceRecord relocate(InstanceRecord record, History found) {
@@ -320,60 +398,53 @@ final class TimelineCheck {
   }
 
   /** Handles a database that lacks the expected stamp: a copy, or one that was rolled back. */
-  private Verdict verifyDivergence(Reading reading) {
-    peers.observe(target.address(), reading.registered(), reading.entry().history());
-    // After a rollback of both, the heartbeats come from servers that use this very database.
-    boolean sharedRollback = reading.isRolledBackWithStore();
-    boolean contested = !sharedRollback && peers.hasSeenHeartbeat();
-    boolean unused = sharedRollback || isUnusedByOthers();
-    if (!holdsData()) {
-      return verifyEmptyInstance(reading, contested, unused);
-    } else if (contested || !unused) {
-      return deferToOthers(contested);
-    }
-    return verifyRollback(reading);
-  }
-
-  private Verdict verifyEmptyInstance(Reading reading, boolean contested, boolean unused) {
-    if (unused) {
-      History replaced = branch(reading, Cause.REPLACEMENT);
-      register(reading, reading.expected().seen(replaced).movedTo(target.address()));
-      return Verdict.ADMITTED;
-    }
-    // Each server may have its own private database, on which no table can be placed meanwhile.
-    return target.shared() ? deferToOthers(contested) : Verdict.ADMITTED;
-  }
-
-  /** Does not offer to discard writes, because the other servers' database is healthy. */
-  private Verdict deferToOthers(boolean contested) {
-    return contested
-        ? refused(
-            "is not the database that another server has been using. Correct the instance's settings on this server")
-        : pending("Its database lacks the last stamp, and other servers may still see it.");
-  }
-
-  /** Starts a timeline if the database can only have been rolled back in place. */
-  private Verdict verifyRollback(Reading reading) {
-    InstanceRecord expected = reading.expected();
+  private Examination examineGap(Reading reading) {
+    History expected = reading.expected().history();
     History found = reading.entry().history();
-    boolean registeredAddress = isRegisteredAddress(expected);
-    if (found == null
-        ? !registeredAddress
-        : !found.identity().equals(expected.history().identity())) {
-      return refusedUnlessChosen("is another database");
-    } else if (found != null && expected.history().hasAbandoned(found)) {
-      return refusedUnlessChosen(
-          "is on a timeline that was abandoned at %s, and lacks the writes since then"
-              .formatted(Timelines.format(expected.history().current().started())));
-    } else if (!registeredAddress) {
-      return refusedUnlessChosen("is an outdated copy");
+    peers.observe(target.address(), reading.registered(), found);
+    Gap gap = gapBetween(expected, found);
+    boolean registeredAddress = isRegisteredAddress(reading.expected());
+    Observation seen =
+        new Observation.LacksStamp(
+            gap,
+            registeredAddress,
+            holdsData(),
+            target.shared(),
+            // After a rollback of both, the heartbeats come from servers that use this very
+            // database.
+            reading.isRolledBackWithStore()
+                ? Activity.NONE
+                : Activity.of(peers.hasSeenHeartbeat(), isUnusedByOthers()),
+            isReportedAsServing(),
+            // An ordinary restore need not wait.
+            gap == Gap.EARLIER_STAMP && registeredAddress
+                ? Activity.NONE
+                : watchStrangers(expected.stamp().number(), found));
+    return decide(
+        seen, Timelines.format(expected.current().started()), code -> startTimeline(reading, code));
+  }
+
+  private static Gap gapBetween(History expected, @Nullable History found) {
+    if (found == null) {
+      return Gap.NO_STAMP;
+    } else if (!found.identity().equals(expected.identity())) {
+      return Gap.ANOTHER_IDENTITY;
     }
-    register(reading, expected.seen(branch(reading, Cause.ROLLBACK)));
-    LOG.warn(
-        "The database of the instance '{}' was rolled back, and now starts a new timeline."
-            + " Acknowledged writes may be lost. Run recover.",
-        target.name());
-    return Verdict.ADMITTED;
+    return expected.hasAbandoned(found) ? Gap.ABANDONED_TIMELINE : Gap.EARLIER_STAMP;
+  }
+
+  private void startTimeline(Reading reading, Code code) {
+    InstanceRecord expected = reading.expected();
+    if (code == Code.REPLACED) {
+      register(
+          reading, expected.seen(branch(reading, Cause.REPLACEMENT)).movedTo(target.address()));
+    } else if (code == Code.ROLLED_BACK) {
+      register(reading, expected.seen(branch(reading, Cause.ROLLBACK)));
+      LOG.warn(
+          "The database of the instance '{}' was rolled back, and now starts a new timeline."
+              + " Acknowledged writes may be lost. Run recover.",
+          target.name());
+    }
   }
 
   private History branch(Reading reading, Cause cause) {
@@ -461,21 +532,12 @@ final class TimelineCheck {
     return clock.instant();
   }
 
-  private Verdict pending(String reason) {
-    return Verdict.pending(
-        "The backend instance '%s' is being verified. %s".formatted(target.name(), reason));
+  private Examination incomplete(String reason) {
+    return decide(new Observation.Incomplete(), reason, code -> {});
   }
 
-  private Verdict refusedUnlessChosen(String finding) {
-    return refused(
-        finding
-            + ". Correct the instance's settings, or put the right database back. To serve this one"
-            + " anyway, run recover");
-  }
-
-  private Verdict refused(String findingAndRemedy) {
-    return Verdict.refused(
-        "The backend instance '%s' is refused: %s %s."
-            .formatted(target.name(), target.describe(), findingAndRemedy));
+  private Examination decide(Observation seen, String detail, Consumer<Code> serve) {
+    Subject subject = new Subject(target.name(), target.properties().location(), detail);
+    return new Examination(guard.decide(seen, subject), serve);
   }
 }

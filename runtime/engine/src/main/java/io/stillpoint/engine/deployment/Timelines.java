@@ -10,6 +10,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceProperties;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.Verdict;
+import io.stillpoint.engine.deployment.ownership.Decision;
 import io.stillpoint.engine.deployment.timeline.History;
 import io.stillpoint.engine.deployment.timeline.InstanceRecord;
 import io.stillpoint.engine.deployment.timeline.StampEntry;
@@ -62,6 +63,7 @@ public final class Timelines {
   private final InstanceContents contents;
   private final @Nullable Path folder;
   private final LocalState state;
+  private final OwnershipGuard guard;
   private final Map<String, Tracked> instances = new ConcurrentHashMap<>();
 
   /** What this server remembers of an instance. The lock admits one check at a time. */
@@ -71,12 +73,14 @@ public final class Timelines {
    * The database to check.
    *
    * @param address identifies the place of the database among all servers
+   * @param admitted whether the database serves already
    * @param stores leases the metadata store
    */
   record Target(
       InstanceProperties properties,
       StorageEngine storage,
       String address,
+      boolean admitted,
       Supplier<Lease<CoordinationStore>> stores) {
     String name() {
       return properties.name();
@@ -84,10 +88,6 @@ public final class Timelines {
 
     boolean shared() {
       return properties.updateMode() == UpdateMode.OVERLAPPING;
-    }
-
-    String describe() {
-      return properties.location().isEmpty() ? "its database" : properties.location();
     }
 
     /** Leases for one call, so that a slow database cannot hold up a move of the store. */
@@ -105,7 +105,9 @@ public final class Timelines {
       @Reference ServerRegistry servers,
       @Reference InstanceContents contents,
       @Reference ServerFolder folder,
-      @Reference LocalState state) {
+      @Reference LocalState state,
+      @Reference OwnershipGuard guard) {
+    this.guard = guard;
     this.state = state;
     this.backends = backends;
     this.metadata = metadata;
@@ -170,9 +172,9 @@ public final class Timelines {
   /** Verifies and stamps an instance that is serving, and withdraws its admission if it fails. */
   public void review(String instance, Deadline deadline) {
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
-      Optional<String> excluded = exclusion(instance);
-      if (excluded.isPresent()) {
-        backends.admission().decide(lease, Verdict.refused(excluded.get()));
+      Decision opening = guard.opening(instance);
+      if (!opening.serves()) {
+        backends.admission().decide(lease, OwnershipGuard.verdictOf(opening));
       } else if (lease.properties().durable()) {
         decide(lease, TimelineCheck::verify, deadline);
       }
@@ -210,6 +212,15 @@ public final class Timelines {
     return found != null && found.continues(expected);
   }
 
+  /** Decides again on an instance that is connected and awaits admission, and records nothing. */
+  Optional<Decision> examine(String instance, Deadline deadline) {
+    try (Lease<StorageEngine> lease = backends.admission().lease(instance)) {
+      return lease == null
+          ? Optional.empty()
+          : Optional.of(check(lease, TimelineCheck::examine, deadline).decision());
+    }
+  }
+
   /**
    * Starts a new timeline on an instance's refused database, which the control plane then admits.
    *
@@ -238,27 +249,9 @@ public final class Timelines {
     }
   }
 
-  /** Returns whether a check of an instance has passed since this server started. */
-  boolean wasVerified(String instance) {
-    Tracked known = instances.get(instance);
-    return known != null && known.witness().isFromThisRun();
-  }
-
-  /** Returns whether this server last used a home that may be a clone, even before it started. */
-  boolean wasOnPossibleClone() {
-    return tracked(metadata.home()).witness().get().map(InstanceRecord::move).isPresent();
-  }
-
   /** Returns why the home may be a clone, if it may. Does not block. */
   Optional<UnconfirmedMove> unconfirmedMove() {
     return lastVerified(metadata.home()).map(InstanceRecord::move);
-  }
-
-  /** Returns why an instance must be left to the original of a cloned home. Does not block. */
-  Optional<String> exclusion(String instance) {
-    return metadata.isHome(instance)
-        ? Optional.empty()
-        : lastVerified(metadata.home()).flatMap(home -> home.exclusion(instance));
   }
 
   /** Changes the record of the home, or fails if its move is no longer the given one. */
@@ -302,6 +295,7 @@ public final class Timelines {
               action.apply(
                   new TimelineCheck(
                       backends.clock(),
+                      guard,
                       metadata,
                       servers,
                       contents,
@@ -343,6 +337,7 @@ public final class Timelines {
         instance,
         lease.service(),
         Addresses.of(instance, servers.id(), folder),
+        backends.admission().isAdmitted(instance.name()),
         () -> metadata.leaseToVerify(instance.name()));
   }
 

@@ -34,7 +34,11 @@ final class Witness {
   Witness(LocalState state, String instance, EngineClock clock) {
     this.clock = clock;
     stampedNanos = clock.nanoTime();
-    record = state.section(SECTIONS + instance, CODEC, Optional.empty());
+    record = section(state, instance);
+  }
+
+  static LocalState.Section<Optional<InstanceRecord>> section(LocalState state, String instance) {
+    return state.section(SECTIONS + instance, CODEC, Optional.empty());
   }
 
   /** Forgets the records of all instances, because the server changes to another metadata store. */
@@ -58,11 +62,6 @@ final class Witness {
     }
     record.setWithoutSync(Optional.of(registered));
     setInThisRun = true;
-  }
-
-  /** Returns whether this server has verified the instance since it started. */
-  boolean isFromThisRun() {
-    return setInThisRun && get().isPresent();
   }
 
   /**

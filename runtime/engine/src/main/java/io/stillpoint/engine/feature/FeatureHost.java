@@ -19,10 +19,10 @@ import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.changelog.stream.StreamReader;
-import io.stillpoint.engine.deployment.CloneGuard;
 import io.stillpoint.engine.deployment.DeploymentId;
 import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.OwnershipGuard;
 import io.stillpoint.engine.dynamodb.authorization.Listings;
 import io.stillpoint.engine.dynamodb.stream.StreamOperations;
 import io.stillpoint.engine.job.TableWatcher;
@@ -62,7 +62,7 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = FeatureHost.class)
 public final class FeatureHost {
   private final BackendDirectory backends;
-  private final CloneGuard cloneGuard;
+  private final OwnershipGuard guard;
   private final Metadata metadata;
   private final DeploymentId deploymentId;
   private final KnownTimelines knownTimelines;
@@ -80,11 +80,11 @@ public final class FeatureHost {
       @Reference KnownTimelines knownTimelines,
       @Reference NameRegistry registry,
       @Reference DefinitionCache definitions,
-      @Reference CloneGuard cloneGuard,
+      @Reference OwnershipGuard guard,
       @Reference TableDirectory tables,
       @Reference ControlPlane control,
       @Reference SettingsSource settings) {
-    this.cloneGuard = cloneGuard;
+    this.guard = guard;
     this.backends = backends;
     this.metadata = metadata;
     this.deploymentId = deploymentId;
@@ -295,9 +295,14 @@ public final class FeatureHost {
     return knownTimelines;
   }
 
-  /** Returns why features must not act outside the home, which may be a clone. Does not block. */
-  public Optional<String> isolation() {
-    return cloneGuard.isolation();
+  /** Returns what decides whether a feature may act outside the home, which may be a clone. */
+  public OwnershipGuard ownership() {
+    return guard;
+  }
+
+  /** Returns the IDs of the deployments whose lost home this one has replaced. */
+  public Set<String> predecessors() {
+    return deploymentId.predecessors(TableData.defaultDeadline());
   }
 
   /** Returns the IDs of the deployments from which this one was detached. */

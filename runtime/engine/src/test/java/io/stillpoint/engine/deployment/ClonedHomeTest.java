@@ -82,7 +82,7 @@ class ClonedHomeTest extends TimelineFixture {
     copyDataFolder();
     Server staging = new Server("staging", clone, extra, UpdateMode.OVERLAPPING);
     staging.awaitRefusal(HOME, "is an outdated copy");
-    assertTrue(staging.deployment.cloneGuard.openingProblem(EXTRA).isPresent());
+    assertTrue(staging.deployment.guard.opening(EXTRA).problem().isPresent());
 
     Remedies.apply(staging.recovery, "instance/local", "accept");
 
@@ -185,7 +185,7 @@ class ClonedHomeTest extends TimelineFixture {
     clone.database = copyOf(home.database);
     staging.stamp(HOME);
 
-    assertTrue(staging.deployment.cloneGuard.isolation().isPresent());
+    assertTrue(staging.deployment.guard.outside().problem().isPresent());
   }
 
   /** The folder would revoke in production the keys that staging has revoked. */
@@ -273,29 +273,30 @@ class ClonedHomeTest extends TimelineFixture {
         server.backends,
         server.deployment.metadata,
         server.deployment.timelines,
+        server.deployment.guard,
         server.deployment.contents,
         server.deployment.id,
         declarations);
   }
 
   private void assertIsolated(Server server) {
-    assertTrue(server.deployment.cloneGuard.isolation().isPresent(), "[OPS-23/isolated]");
+    assertTrue(server.deployment.guard.outside().problem().isPresent(), "[OPS-23/isolated]");
     assertLeavesExtraAlone(server, "may be a clone");
   }
 
   private void assertDetached(Server server) {
-    assertEquals(Optional.empty(), server.deployment.cloneGuard.isolation());
+    assertEquals(Optional.empty(), server.deployment.guard.outside().problem());
     assertNotEquals(first.deployment.id.get(deadline()), server.deployment.id.get(deadline()));
     assertLeavesExtraAlone(server, "from which this one was cloned");
   }
 
   private static void assertLeavesExtraAlone(Server server, String reason) {
-    assertTrue(server.deployment.cloneGuard.openingProblem(EXTRA).isPresent());
+    assertTrue(server.deployment.guard.opening(EXTRA).problem().isPresent());
     server.awaitRefusal(EXTRA, reason);
   }
 
   private static void assertNotIsolated(Server server) {
-    assertEquals(Optional.empty(), server.deployment.cloneGuard.isolation());
+    assertEquals(Optional.empty(), server.deployment.guard.outside().problem());
     assertEquals(List.of(), findings(server.awaitServing()).findings());
   }
 }

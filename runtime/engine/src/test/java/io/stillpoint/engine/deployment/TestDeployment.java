@@ -24,7 +24,7 @@ public final class TestDeployment {
   public final NameRegistry registry;
   public final InstanceContents contents;
   public final Timelines timelines;
-  public final CloneGuard cloneGuard;
+  public final OwnershipGuard guard;
   public final KnownTimelines knownTimelines;
   public final InstanceVerifier verifier;
   public final DefinitionCache definitions;
@@ -44,14 +44,14 @@ public final class TestDeployment {
     id = new DeploymentId(backends, metadata, databases);
     registry = new NameRegistry(metadata, databases);
     contents = new CatalogContents(metadata, registry);
-    timelines = new Timelines(backends, metadata, servers, contents, folder, state);
-    cloneGuard = new CloneGuard(backends, metadata, homeLocator, timelines);
+    guard = new OwnershipGuard(backends, homeName, state, databases);
+    timelines = new Timelines(backends, metadata, servers, contents, folder, state, guard);
     knownTimelines = new KnownTimelines(backends, timelines);
     probes = new InstanceProbes(backends, new SnapshotDirectory(backends), metadata);
     gate = new VersionGate(backends, instance -> versions.fingerprint(instance), probes, state);
     verifier =
         new InstanceVerifier(
-            backends, metadata, databases, homeLocator, timelines, contents, state, gate);
+            backends, metadata, databases, homeLocator, timelines, contents, guard, gate);
     identityFindings = new IdentityFindings(backends, homeName, state, databases, homeLocator);
     definitions = new DefinitionCache();
     placementRules = new PlacementRules(backends, metadata, servers, timelines);

@@ -104,7 +104,7 @@ abstract class TimelineFixture {
           new InstanceFindings(
               backends,
               deployment.metadata,
-              deployment.servers,
+              deployment.guard,
               deployment.timelines,
               new JobAdmin(backends, deployment.metadata, jobs));
       TestBackend homeView = TestBackend.forwardingTo(() -> homeAt.database);

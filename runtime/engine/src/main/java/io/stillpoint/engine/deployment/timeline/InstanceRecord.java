@@ -33,9 +33,6 @@ public record InstanceRecord(
     String acknowledged,
     @Nullable UnconfirmedMove move,
     Set<String> disowned) {
-  /** Tells an operator of an unconfirmed {@link #move}. */
-  public static final String MAY_BE_CLONE =
-      "The home's database is at a new address, and may be a clone.";
 
   public static final Layout<InstanceRecord> LAYOUT =
       fields ->
@@ -112,21 +109,6 @@ public record InstanceRecord(
       }
     }
     return latest;
-  }
-
-  /** For the record of a home, returns why its servers must not use another instance. */
-  public Optional<String> exclusion(String instance) {
-    if (move != null) {
-      return Optional.of(
-          "The instance '%s' is not used until deployment/clone is decided. %s Run recover."
-              .formatted(instance, MAY_BE_CLONE));
-    }
-    return disowned.contains(instance)
-        ? Optional.of(
-            ("The instance '%s' belongs to the deployment from which this one was cloned."
-                    + " Give a database of your own another name.")
-                .formatted(instance))
-        : Optional.empty();
   }
 
   public Bytes encode() {

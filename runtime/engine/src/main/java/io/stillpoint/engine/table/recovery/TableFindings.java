@@ -9,7 +9,7 @@ import io.stillpoint.engine.admin.Finding.Area;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.deployment.CloneGuard;
+import io.stillpoint.engine.deployment.OwnershipGuard;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.table.recovery.TableCopies.Diagnosis;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ import org.osgi.service.component.annotations.Reference;
 public final class TableFindings implements FindingSource {
   private final BackendDirectory backends;
   private final ServerRegistry servers;
-  private final CloneGuard cloneGuard;
+  private final OwnershipGuard guard;
   private final Inventory inventory;
   private final TableRemedies remedies;
 
@@ -37,12 +37,12 @@ public final class TableFindings implements FindingSource {
   public TableFindings(
       @Reference BackendDirectory backends,
       @Reference ServerRegistry servers,
-      @Reference CloneGuard cloneGuard,
+      @Reference OwnershipGuard guard,
       @Reference Inventory inventory,
       @Reference TableRemedies remedies) {
     this.backends = backends;
     this.servers = servers;
-    this.cloneGuard = cloneGuard;
+    this.guard = guard;
     this.inventory = inventory;
     this.remedies = remedies;
   }
@@ -63,7 +63,8 @@ public final class TableFindings implements FindingSource {
     for (TableCopies table : tables) {
       String subject = subject(table);
       StringJoiner problem =
-          new StringJoiner(" ").add(CopyDescriptions.problem(table, cloneGuard::openingProblem));
+          new StringJoiner(" ")
+              .add(CopyDescriptions.problem(table, instance -> guard.opening(instance).problem()));
       boolean nameTaken = remedies.isNameTaken(table);
       if (nameTaken) {
         problem.add("It cannot be served while another table has its name.");

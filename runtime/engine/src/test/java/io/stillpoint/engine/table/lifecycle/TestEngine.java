@@ -116,7 +116,7 @@ public final class TestEngine implements AutoCloseable {
             deployment.knownTimelines,
             registry,
             deployment.definitions,
-            deployment.cloneGuard,
+            deployment.guard,
             tables,
             control,
             settings);

@@ -234,7 +234,7 @@ class RestoredDatabaseTest {
     return new TableFindings(
         engine.backends,
         engine.deployment.servers,
-        engine.deployment.cloneGuard,
+        engine.deployment.guard,
         engine.deployment.inventory,
         new TableRemedies(
             engine.backends,

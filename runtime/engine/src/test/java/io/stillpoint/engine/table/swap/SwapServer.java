@@ -160,7 +160,7 @@ final class SwapServer implements AutoCloseable {
         new TableFindings(
             backends,
             deployment.servers,
-            deployment.cloneGuard,
+            deployment.guard,
             deployment.inventory,
             new TableRemedies(
                 backends,
