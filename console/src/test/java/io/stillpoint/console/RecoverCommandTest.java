@@ -188,6 +188,7 @@ class RecoverCommandTest {
 
   @Test
   void namesInstanceThatItCouldNotExamine() {
+    sections.put("", new Section(Area.KEYS, List.of(), Optional.of("A copy.")));
     instances.add(
         new BackendSummary(
             "pg",
@@ -198,7 +199,12 @@ class RecoverCommandTest {
             false,
             true,
             "key"));
-    assertTrue(shell.assertFails("recover --yes").output().contains("'pg' could not be examined"));
+    assertEquals(
+        """
+        The plan is incomplete.
+          The keys could not be examined: The instance 'pg' is unavailable; see health:check.
+          The contents of 'pg' could not be examined; see instance:diag pg.""",
+        shell.assertFails("recover --yes").output());
   }
 
   @Test

@@ -20,6 +20,7 @@ import io.stillpoint.postgres.snapshot.PostgresSnapshots;
 import io.stillpoint.postgres.snapshot.StepListener;
 import io.stillpoint.postgres.storage.PostgresStorage;
 import io.stillpoint.support.concurrent.Permits;
+import io.stillpoint.support.config.Note;
 import io.stillpoint.support.coordination.EpochMark;
 import io.stillpoint.support.drop.DropPoller;
 import io.stillpoint.support.drop.WakeReason;
@@ -65,8 +66,10 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
     this.settings = settings;
     this.steps = steps;
     this.listener = listener;
-    dataPrimary = new PrimaryMark(listener.note("primary"), !listener.isTrial());
-    catalogPrimary = new PrimaryMark(listener.note("primary.catalog"), !listener.isTrial());
+    Note confirmation = listener.sharedNote("postgres.confirmed");
+    dataPrimary = new PrimaryMark(listener.note("primary"), confirmation, !listener.isTrial());
+    catalogPrimary =
+        new PrimaryMark(listener.note("primary.catalog"), confirmation, !listener.isTrial());
     Permits permits = new Permits(settings.instance(), settings.permits(), "permit");
     poller = new DropPoller(settings.instance(), steps.dropRetryInterval());
     storage =

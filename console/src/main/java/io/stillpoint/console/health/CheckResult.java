@@ -31,7 +31,11 @@ public record CheckResult(String check, boolean ok, Status status, String detail
 
   /** Returns this finding with an empty detail. */
   public CheckResult withoutDetail() {
-    return new CheckResult(check, ok, status, "");
+    return withDetail("");
+  }
+
+  CheckResult withDetail(String text) {
+    return new CheckResult(check, ok, status, text);
   }
 
   static CheckResult of(String check, Result.Status reported, String detail) {

@@ -1,8 +1,11 @@
 package io.stillpoint.console.health;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.console.backend.Outages;
 import io.stillpoint.console.probe.Probe;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.engine.admin.Backends;
 import io.stillpoint.engine.admin.Servers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -55,6 +59,8 @@ public final class HealthMonitor implements Servers.HealthSource {
    * from requests, and prolong the pause in which the JVM searches for deadlocks.
    */
   private static final Duration HEAD_START = Duration.ofMillis(10);
+
+  @Reference volatile Optional<Backends> backends = Optional.empty();
 
   private final Map<ServiceReference<HealthCheck>, Check> checks = new ConcurrentHashMap<>();
 
@@ -149,7 +155,25 @@ public final class HealthMonitor implements Servers.HealthSource {
     }
     readings.forEach(reading -> results.addAll(findings(reading, deadline)));
     results.sort(Comparator.comparing(CheckResult::check));
-    return results;
+    return withEachOutageOnce(results);
+  }
+
+  /** Leaves the details alone if no row of the check {@code instances} has them, as in a probe. */
+  private List<CheckResult> withEachOutageOnce(List<CheckResult> results) {
+    List<CheckResult> causes =
+        results.stream().filter(result -> result.check().equals(InstancesCheck.NAME)).toList();
+    if (causes.isEmpty()) {
+      return results;
+    }
+    List<BackendSummary> instances = backends.map(Backends::list).orElse(List.of());
+    String place = "the check '" + InstancesCheck.NAME + "'";
+    return results.stream()
+        .map(
+            result ->
+                causes.contains(result)
+                    ? result
+                    : result.withDetail(Outages.abbreviate(result.detail(), instances, place)))
+        .toList();
   }
 
   private Set<DeclaredCheck> declared() {

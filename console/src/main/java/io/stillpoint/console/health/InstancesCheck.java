@@ -13,8 +13,10 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** Fails for each configured backend instance that does not serve, or reports a problem. */
-@Component(property = "hc.name=instances")
+@Component(property = "hc.name=" + InstancesCheck.NAME)
 public final class InstancesCheck implements HealthCheck {
+  static final String NAME = "instances";
+
   private final Instances instances;
 
   @Activate

@@ -1,6 +1,7 @@
 package io.stillpoint.console.recovery;
 
 import io.stillpoint.console.backend.Instances;
+import io.stillpoint.console.backend.Outages;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.Finding;
@@ -75,6 +76,7 @@ public record PlanReport(
       String area = section.area().name().toLowerCase(Locale.ROOT).replace('_', ' ');
       section
           .failure()
+          .map(cause -> Outages.abbreviate(cause, instances, "health:check"))
           .ifPresent(
               cause -> sentences.add("The %s could not be examined: %s".formatted(area, cause)));
     }

@@ -2,6 +2,7 @@ package io.stillpoint.postgres.database;
 
 import static java.util.Comparator.comparing;
 import static java.util.Comparator.comparingLong;
+import static java.util.stream.Collectors.joining;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Address.Host;
@@ -204,7 +205,7 @@ final class PrimaryFinder {
    * @throws NoPrimaryException if there is none, or it may be a former primary
    */
   private Answer choose(List<Answer> answers, List<Silence> silent) throws SQLException {
-    mark.setFormerPrimary(null);
+    mark.withdrawObjection();
     Optional<Timeline> marked = mark.read();
     // The hosts with the system identifier that this server has used before.
     List<Answer> known =
@@ -224,16 +225,24 @@ final class PrimaryFinder {
     if (!known.isEmpty()) {
       requireNotBehind(latest, mark.read().orElseThrow().number());
     } else if (marked.isPresent() && !silent.isEmpty()) {
-      throw unconfirmed(latest, "has another system identifier than before", silent);
+      mark.objectToLoss(latest.identity());
+      throw unconfirmed(latest, "has another system identifier than before", silent, "run recover");
     }
     if (!silent.isEmpty() && latest.evidence() == Evidence.CONTRARY) {
+      // No objection, because this primary could commit nothing even with an operator's consent.
       throw unconfirmed(
           latest,
-          "lacks its synchronous standby; if it is the current primary, give it one or clear its synchronous_standby_names",
-          silent);
+          "lacks its synchronous standby",
+          silent,
+          "give the primary another standby or clear its synchronous_standby_names");
     }
-    if (!silent.isEmpty() && latest.evidence() == Evidence.NONE && known.isEmpty()) {
-      throw unconfirmed(latest, "is new to this server and not in use by others", silent);
+    if (!silent.isEmpty()
+        && latest.evidence() == Evidence.NONE
+        && known.isEmpty()
+        && !mark.isConfirmed(latest.identity())) {
+      mark.objectUntilConfirmed(latest.identity(), riskOfUsing(latest, silent));
+      throw unconfirmed(
+          latest, "is new to this server and not in use by others", silent, "run recover");
     }
     mark.advance(latest.identity());
     return latest;
@@ -274,7 +283,7 @@ final class PrimaryFinder {
 
   private void requireNotBehind(Answer latest, long timeline) throws NoPrimaryException {
     if (latest.identity().timeline() < timeline) {
-      mark.setFormerPrimary(latest.identity());
+      mark.objectToLoss(latest.identity());
       throw new NoPrimaryException(
           address,
           ("has only a former primary: %s is on timeline %s, but this server has seen timeline %s."
@@ -284,13 +293,26 @@ final class PrimaryFinder {
     }
   }
 
-  private NoPrimaryException unconfirmed(Answer latest, String finding, List<Silence> silent) {
+  private NoPrimaryException unconfirmed(
+      Answer latest, String finding, List<Silence> silent, String alternative) {
     return new NoPrimaryException(
         address,
         ("may have another primary than %s, which %s. There is no answer from %s (%s): start that"
-                + " host or, if it has no later data, remove it from the instance's settings")
+                + " host or, if it has no later data, %s")
             .formatted(
-                latest.host(), finding, silent.get(0).host(), silent.get(0).cause().getMessage()));
+                latest.host(),
+                finding,
+                silent.get(0).host(),
+                silent.get(0).cause().getMessage(),
+                alternative));
+  }
+
+  private static String riskOfUsing(Answer latest, List<Silence> silent) {
+    String others = silent.stream().map(each -> each.host().toString()).collect(joining(" or "));
+    return ("Uses %s (timeline %s) as the primary, for each instance on this server that lists it."
+            + " If %s was promoted later, the writes that are only there are missing, and new"
+            + " writes are lost when it returns.")
+        .formatted(latest.host(), latest.identity().timeline(), others);
   }
 
   private List<CompletableFuture<Result>> askAll(List<Host> hosts) {

@@ -20,18 +20,27 @@ public final class PrimaryMark {
   record Timeline(String system, long number) {}
 
   private final @Nullable Note note;
+  private final Note confirmation;
   private final boolean writable;
   private @Nullable Timeline unsaved;
-  private volatile @Nullable DatabaseIdentity formerPrimary;
+  private volatile @Nullable Objection objection;
+
+  /** Creates a mark that shares no confirmation with others. */
+  public PrimaryMark(@Nullable Note note, boolean writable) {
+    this(note, Note.inMemory(), writable);
+  }
 
   /**
    * Creates a mark.
    *
    * @param note null to keep the mark only in memory
+   * @param confirmation names the primary that an operator has confirmed. A server's instances
+   *     share it, because a failover concerns every database on a host
    * @param writable false to keep changes only in memory, as a trial of new settings must
    */
-  public PrimaryMark(@Nullable Note note, boolean writable) {
+  public PrimaryMark(@Nullable Note note, Note confirmation, boolean writable) {
     this.note = note;
+    this.confirmation = confirmation;
     this.writable = writable;
   }
 
@@ -63,14 +72,49 @@ public final class PrimaryMark {
     }
   }
 
-  /** Records the database that the last search refused as a former primary, or null for none. */
-  void setFormerPrimary(@Nullable DatabaseIdentity refused) {
-    formerPrimary = refused;
+  /** Objects to a database that lacks what the mark records. Overruling replaces the mark. */
+  void objectToLoss(DatabaseIdentity refused) {
+    objection = () -> write(refused);
   }
 
-  /** Returns the means to go back to the timeline of a former primary, if one is being refused. */
+  /** Objects to a primary that a silent host may have replaced. Overruling confirms it. */
+  void objectUntilConfirmed(DatabaseIdentity refused, String risk) {
+    objection =
+        new Objection() {
+          @Override
+          public void overrule() throws IOException {
+            confirmation.write(confirmationOf(refused));
+          }
+
+          @Override
+          public Optional<String> risk() {
+            return Optional.of(risk);
+          }
+        };
+  }
+
+  /** Returns whether an operator has confirmed this primary, for any instance on this server. */
+  boolean isConfirmed(DatabaseIdentity primary) throws SQLException {
+    try {
+      return confirmation.read().equals(Optional.of(confirmationOf(primary)));
+    } catch (IOException e) {
+      throw new SQLException(e.getMessage(), SqlErrors.IO_ERROR, e);
+    }
+  }
+
+  /** Ends with a restart of the primary, during which another host may have been promoted. */
+  private static String confirmationOf(DatabaseIdentity primary) {
+    return "system %s timeline %s started %s"
+        .formatted(primary.system(), primary.timeline(), primary.started());
+  }
+
+  void withdrawObjection() {
+    objection = null;
+  }
+
+  /** Returns the means to use the primary that the last search refused, if an operator may. */
   public Optional<Objection> objection() {
-    return Optional.ofNullable(formerPrimary).map(refused -> () -> write(refused));
+    return Optional.ofNullable(objection);
   }
 
   private synchronized void write(DatabaseIdentity seen) throws IOException {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.backend.Objection;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.fixtures.postgres.Ports;
@@ -42,6 +43,7 @@ class FailoverTest {
   private static final String WRITES = "SELECT name FROM stillpoint.meta ORDER BY name";
 
   @TempDir Path folder;
+  private final Note confirmation = Note.inMemory();
   private PrimaryMark lastMark;
 
   private ReplicatedPair pair;
@@ -135,6 +137,28 @@ class FailoverTest {
 
     lastMark.objection().orElseThrow().overrule();
     open("witness", first.port()).close();
+  }
+
+  @Test
+  @Tag("OPS-25")
+  void newServerUsesLonePrimaryOnceConfirmed() throws Exception {
+    openBoth("lost").close();
+    second.stop();
+    assertRefused("[PG-11/blocked]", "clear its", "new", first.port(), second.port());
+    assertTrue(lastMark.objection().isEmpty(), "consent would not let it commit");
+
+    first.configure("synchronous_standby_names", "");
+    assertRefused("[PG-11/unconfirmed]", "run recover", "new", first.port(), second.port());
+    Objection objection = lastMark.objection().orElseThrow();
+    assertTrue(objection.risk().orElseThrow().contains(second.port() + " was promoted"));
+    objection.overrule();
+    openBoth("new").close();
+    openBoth("another instance").close();
+
+    first.stop();
+    first.start();
+    openBoth("new").close();
+    assertRefused("[PG-11/expired]", "run recover", "added later", first.port(), second.port());
   }
 
   @Test
@@ -233,6 +257,9 @@ class FailoverTest {
     assertEquals(List.of("own"), first.query(WRITES));
     first.crash();
     assertRefused("[PG-11/system]", "another system identifier", "server", other, first.port());
+
+    Objection objection = lastMark.objection().orElseThrow();
+    assertTrue(objection.risk().isEmpty(), "it gives up the previous cluster");
   }
 
   @Test
@@ -271,7 +298,7 @@ class FailoverTest {
             "",
             "",
             SessionLease.DEFAULT);
-    lastMark = new PrimaryMark(new Note.InFile(folder.resolve(server)), true);
+    lastMark = new PrimaryMark(new Note.InFile(folder.resolve(server)), confirmation, true);
     return Database.open("test", address, 4, null, lastMark, TestDatabases.NO_UPGRADE);
   }
 

@@ -78,7 +78,7 @@ public final class TriggerFindings implements FindingSource {
               "recreate",
               "Replaces it with a trigger that begins with the oldest record of the table's stream "
                   + next.label()
-                  + ".",
+                  + ". The function never gets the undelivered records of the old stream.",
               Remedy.Kind.CHOICE,
               () -> catalog.add(next, List.of(trigger.id()))));
     } catch (AdminException | ServiceException e) {
@@ -131,7 +131,7 @@ public final class TriggerFindings implements FindingSource {
     Remedy acknowledge =
         new Remedy(
             "acknowledge",
-            "Ends the warning. Check what the function maintains yourself.",
+            "Ends the warning. Whatever the function has made of the lost writes stays, so check that yourself.",
             Remedy.Kind.ROUTINE,
             () -> status.rollbacks().forEach(acknowledgmentsOf(status)::addRollback));
     return Optional.of(finding(status.trigger(), TriggerStatus.ROLLED_BACK, List.of(acknowledge)));
@@ -139,7 +139,10 @@ public final class TriggerFindings implements FindingSource {
 
   private Remedy delete(String id) {
     return new Remedy(
-        "delete", "Deletes the trigger.", Remedy.Kind.CHOICE, () -> catalog.delete(id));
+        "delete",
+        "Deletes the trigger. Its function gets no more records.",
+        Remedy.Kind.CHOICE,
+        () -> catalog.delete(id));
   }
 
   private Acknowledgments acknowledgmentsOf(TriggerStatus status) {

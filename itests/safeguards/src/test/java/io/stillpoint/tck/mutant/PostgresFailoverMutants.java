@@ -33,6 +33,11 @@ final class PostgresFailoverMutants {
             .edit(FINDER, "requireNotBehind(latest, mark.read().orElseThrow().number());", ""),
         Mutant.ofPostgres("failover: a new server trusts a lone primary", RESTARTS, "PG-11/new")
             .edit(FINDER, "latest.evidence() == Evidence.NONE", "false"),
+        Mutant.ofPostgres(
+                "failover: a confirmation outlasts a restart of the primary",
+                TEST + "newServerUsesLonePrimaryOnceConfirmed",
+                "PG-11/expired")
+            .edit("database/PrimaryMark.java", "primary.started()", "0"),
         Mutant.ofPostgres("failover: the other hosts are not watched", RUNNING, "PG-11/watched")
             .edit(
                 "database/MembershipLock.java", "factory.primaries().isPrimaryReplaced()", "false"),

@@ -52,6 +52,7 @@ class OutageIT {
             () -> server.shell("backend:list").contains("CONNECTING"));
         String health = server.shell("health:check");
         assertTrue(health.contains("is unreachable") && health.startsWith("1\n"), health);
+        assertTrue(health.contains("'pg' is unavailable; see the check 'instances'"), health);
         String diagnosis = server.shell("instance:diag", "pg");
         assertTrue(diagnosis.contains("start it or check the network"), diagnosis);
         while (!outage.hasPassed()) {

@@ -18,6 +18,9 @@ abstract class EvidenceListener implements StatusListener {
   private static final String ENGINE = "io.stillpoint.engine";
   private static final String NOT_RUNNING = "The engine is not running.";
 
+  /** Owns the shared notes. No instance can have this name. */
+  private static final String ALL_INSTANCES = "";
+
   private final BundleContext context;
   private final String instance;
   private final boolean hasEngine;
@@ -52,18 +55,27 @@ abstract class EvidenceListener implements StatusListener {
 
   @Override
   public Note note(String key) {
+    return note(instance, key);
+  }
+
+  @Override
+  public Note sharedNote(String key) {
+    return note(ALL_INSTANCES, key);
+  }
+
+  private Note note(String owner, String key) {
     if (!hasEngine) {
       return Note.inMemory();
     }
     return new Note() {
       @Override
       public Optional<String> read() throws IOException {
-        return require().read(instance, key);
+        return require().read(owner, key);
       }
 
       @Override
       public void write(String text) throws IOException {
-        require().write(instance, key, text);
+        require().write(owner, key, text);
       }
     };
   }

@@ -85,17 +85,27 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
     Map<String, Object> properties = new HashMap<>(settings.serviceProperties());
     properties.put(BackendProperties.LOCATION, settings.location());
     if (!objections.isEmpty()) {
-      List<Objection> reported = objections;
-      properties.put(BackendProperties.OBJECTION, (Objection) () -> overrule(reported));
+      properties.put(BackendProperties.OBJECTION, combine(objections));
     }
     return properties;
   }
 
-  private void overrule(List<Objection> reported) throws IOException {
-    for (Objection objection : reported) {
-      objection.overrule();
-    }
-    wakeups.release();
+  private Objection combine(List<Objection> reported) {
+    return new Objection() {
+      @Override
+      public void overrule() throws IOException {
+        for (Objection objection : reported) {
+          objection.overrule();
+        }
+        wakeups.release();
+      }
+
+      @Override
+      public Optional<String> risk() {
+        // Several objections include the refusal of an empty database, which has lost writes.
+        return reported.size() == 1 ? reported.get(0).risk() : Optional.empty();
+      }
+    };
   }
 
   /**

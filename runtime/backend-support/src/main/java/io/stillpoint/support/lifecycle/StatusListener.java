@@ -66,4 +66,12 @@ public interface StatusListener {
   default Note note(String key) {
     return Note.inMemory();
   }
+
+  /**
+   * Like {@link #note}, but all instances on this server share the place. Begin the key with the
+   * backend's name.
+   */
+  default Note sharedNote(String key) {
+    return Note.inMemory();
+  }
 }

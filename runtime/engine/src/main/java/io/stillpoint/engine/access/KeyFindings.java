@@ -57,7 +57,10 @@ public final class KeyFindings implements FindingSource {
             .formatted(key.name(), key.grant().role().name(), key.account());
     Remedy revoke =
         new Remedy(
-            "revoke", "Revokes the lost key.", Remedy.Kind.CHOICE, () -> ring.revoke(key.id()));
+            "revoke",
+            "Revokes the lost key for good. Clients that still use it are rejected.",
+            Remedy.Kind.CHOICE,
+            () -> ring.revoke(key.id()));
     if (!nameIsFree) {
       return new Finding(subject, problem + " Another key has its name.", List.of(revoke));
     }
@@ -66,7 +69,7 @@ public final class KeyFindings implements FindingSource {
       Remedy restore =
           new Remedy(
               "restore",
-              "Stores the key again, with the same secret.",
+              "Stores the key again, with the same secret, so that its clients work again.",
               Remedy.Kind.ROUTINE,
               () -> ring.restore(key, secret));
       return new Finding(subject, problem, List.of(restore, revoke));

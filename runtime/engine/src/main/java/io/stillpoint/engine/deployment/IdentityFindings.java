@@ -1,5 +1,6 @@
 package io.stillpoint.engine.deployment;
 
+import io.stillpoint.api.backend.Objection;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Finding;
@@ -80,10 +81,12 @@ public final class IdentityFindings implements FindingSource {
 
   private Optional<Finding> objection(InstanceState instance) {
     InstanceProperties seen = instance.properties();
-    String effect =
+    Optional<String> risk = seen.objection().flatMap(Objection::risk);
+    String loss =
         "Uses %s as it is, even if it is empty, and gives up whatever it lacks."
             .formatted(seen.location());
-    Remedy accept = new Remedy("accept", effect, Remedy.Kind.DISCARDS_WRITES, () -> overrule(seen));
+    Remedy.Kind kind = risk.isPresent() ? Remedy.Kind.CHOICE : Remedy.Kind.DISCARDS_WRITES;
+    Remedy accept = new Remedy("accept", risk.orElse(loss), kind, () -> overrule(seen));
     return seen.objection()
         .map(
             any ->

@@ -49,7 +49,7 @@ public final class JarFindings implements FindingSource {
         List.of(
             new Remedy(
                 "publish",
-                "Stores this server's copy.",
+                "Stores this server's copy, so that other servers can install the plugin again.",
                 Remedy.Kind.ROUTINE,
                 () -> jars.publish(digest))));
   }

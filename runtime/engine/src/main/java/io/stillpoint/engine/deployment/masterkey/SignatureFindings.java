@@ -45,7 +45,7 @@ public final class SignatureFindings implements FindingSource {
         List.of(
             new Remedy(
                 "sign-" + record.digest().substring(0, CODE_LENGTH),
-                "Signs exactly this content. Choose it only if you recognize every endpoint, reference, path and operator in it.",
+                "Signs exactly this content, so that the servers act on it. A forged record can make them send data or secrets to an intruder. Choose it only if you recognize every endpoint, reference, path and operator in it.",
                 Remedy.Kind.CHOICE,
                 () -> sign(record))));
   }

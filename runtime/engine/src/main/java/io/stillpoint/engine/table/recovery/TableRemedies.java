@@ -73,8 +73,13 @@ public final class TableRemedies {
 
   private Remedy use(TableCopies table, LocatedTable copy) {
     String effect =
-        "Serves the table from '%s', which has %s. Deletes no copy."
-            .formatted(copy.instance(), CopyDescriptions.describe(copy));
+        "Serves the table from '%s', which has %s.%s Deletes no copy."
+            .formatted(
+                copy.instance(),
+                CopyDescriptions.describe(copy),
+                table.isLossless(copy)
+                    ? ""
+                    : " Writes that only another copy has accepted will be missing.");
     return new Remedy(
         "use-" + copy.instance(),
         effect + caveats(table),
@@ -98,7 +103,8 @@ public final class TableRemedies {
   private Remedy delete(LocatedTable copy) {
     return new Remedy(
         "delete-" + copy.instance(),
-        "Deletes %s from '%s'.".formatted(TableCopies.label(copy), copy.instance()),
+        "Deletes %s from '%s' for good, with any items that only this copy has."
+            .formatted(TableCopies.label(copy), copy.instance()),
         copy.isComplete() ? Remedy.Kind.DISCARDS_WRITES : Remedy.Kind.CHOICE,
         () -> locator.delete(copy, defaultDeadline()));
   }
@@ -110,7 +116,7 @@ public final class TableRemedies {
     TableRegistration row = table.requireRegistration();
     return new Remedy(
         table.unchecked().isEmpty() ? "forget" : "abandon",
-        "Gives up the table with the ID %s, and frees its name.".formatted(table.id())
+        "Gives up the table with the ID %s and its items, and frees its name.".formatted(table.id())
             + caveats(table),
         Remedy.Kind.DISCARDS_WRITES,
         () -> {
