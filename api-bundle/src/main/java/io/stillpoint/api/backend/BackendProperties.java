@@ -94,7 +94,7 @@ public final class BackendProperties {
    * The version of this SPI, shared by all of its packages (RT-7). A backend runs on every server
    * with the same major version and the same or a higher minor version.
    */
-  public static final String CONTRACT_VERSION = "1.1";
+  public static final String CONTRACT_VERSION = "1.2";
 
   /** Optional String: names the instance's database for operators, without secrets. */
   public static final String LOCATION = "stillpoint.location";

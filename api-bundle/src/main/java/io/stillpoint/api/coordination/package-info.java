@@ -3,7 +3,7 @@
  * recovery epoch. See docs/internals/coordination.md.
  */
 @Export
-@Version("1.1.0")
+@Version("1.2.0")
 package io.stillpoint.api.coordination;
 
 import org.osgi.annotation.bundle.Export;

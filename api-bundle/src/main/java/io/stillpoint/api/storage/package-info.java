@@ -3,7 +3,7 @@
  * batches. Start with {@link io.stillpoint.api.storage.StorageEngine}.
  */
 @Export
-@Version("1.1.0")
+@Version("1.2.0")
 package io.stillpoint.api.storage;
 
 import org.osgi.annotation.bundle.Export;

@@ -261,7 +261,7 @@ class StartupFailureIT {
     assertStartFails(
         1,
         "io.stillpoint.sqlite 0.1.0 cannot run in this server. It was built for storage"
-            + " contract 0.1, but this server implements 1.1; install a bundle built for 1.1."
+            + " contract 0.1, but this server implements 1.2; install a bundle built for 1.2."
             + " The server cannot start while the jar is in "
             + deploy,
         "--data",

@@ -298,7 +298,7 @@ class FaultyBackendIT {
             .noneMatch(bundle -> (FaultyJar.NAME + "throwing").equals(bundle.getSymbolicName())));
     String old = (String) faulty("old").install(files, "wrong contract").call("note");
     assertTrue(
-        old.contains("was built for storage contract 0.7, but this server implements 1.1"),
+        old.contains("was built for storage contract 0.7, but this server implements 1.2"),
         () -> old);
     faulty("parting").install(files, "throws in deactivation");
     Path better = FaultyJar.write(files.resolve("better.jar"), "parting", "");

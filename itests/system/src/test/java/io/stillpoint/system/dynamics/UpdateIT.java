@@ -221,7 +221,7 @@ class UpdateIT {
           assertEquals(
               SQLITE
                   + " 0.1.0 cannot run in this server. It was built for storage contract 0.1, but "
-                  + "this server implements 1.1; install a bundle built for 1.1. Nothing was "
+                  + "this server implements 1.2; install a bundle built for 1.2. Nothing was "
                   + "changed.",
               rejectionOf(older));
           String notAJar = rejectionOf(Files.writeString(jars.resolve("no.jar"), "no jar"));
