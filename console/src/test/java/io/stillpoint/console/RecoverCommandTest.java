@@ -88,6 +88,19 @@ class RecoverCommandTest {
   }
 
   @Test
+  void offersChoiceAboutLongRecordOnlyTogetherWithTheRecord() {
+    String record = "{}".repeat(1_000);
+    Remedy sign = new Remedy("sign-1f", "Signs it.", Remedy.Kind.CHOICE, () -> {});
+    Finding unsigned = new Finding("signature/a", "Unsigned:\n" + record, List.of(sign));
+    sections.put("a", new Section(Area.KEYS, List.of(unsigned), Optional.empty()));
+
+    assertEquals(
+        "signature/a: Unsigned:\n  (The details are long; recover --full shows them with the choices.)",
+        shell.run("recover").strip());
+    shell.assertPrints("recover --full", record + "\n Choice (sign-1f)");
+  }
+
+  @Test
   void appliesConfirmedPlanOnceInOrderOfAreas() {
     find(Area.BACKUP_STORE, "backups", Remedy.Kind.ROUTINE);
     find(Area.INSTANCES, "instance/main", Remedy.Kind.ROUTINE);

@@ -26,6 +26,9 @@ import java.util.TreeMap;
  */
 public record PlanReport(
     List<Entry> findings, List<String> unexamined, String code, String command) {
+  /** How many characters of a problem's details are printed without {@code --full}. */
+  private static final int MAX_DETAILS = 1_000;
+
   /** A finding. */
   public record Entry(String subject, String problem, List<Offer> remedies) {}
 
@@ -110,12 +113,13 @@ public record PlanReport(
     return findings.isEmpty() && unexamined.isEmpty();
   }
 
-  String format() {
+  /** Returns the plan as text. Unless {@code full}, it leaves out long details. */
+  String format(boolean full) {
     if (leavesNothing()) {
       return "Nothing needs recovery.";
     }
     StringJoiner paragraphs = new StringJoiner("\n\n");
-    findings.forEach(finding -> paragraphs.add(format(finding)));
+    findings.forEach(finding -> paragraphs.add(format(finding, full)));
     if (!unexamined.isEmpty()) {
       paragraphs.add("The plan is incomplete.\n  " + String.join("\n  ", unexamined));
     }
@@ -125,11 +129,30 @@ public record PlanReport(
     return Formats.printable(paragraphs.toString());
   }
 
-  private static String format(Entry finding) {
+  /** Returns the subject and the problem, with indented details. */
+  static String heading(String subject, String problem, boolean full) {
+    String shown =
+        full || !hasLongDetails(problem)
+            ? problem
+            : problem.substring(0, problem.indexOf('\n'))
+                + "\n(The details are long; recover --full shows them with the choices.)";
+    return subject + ": " + shown.replace("\n", "\n  ");
+  }
+
+  private static boolean hasLongDetails(String problem) {
+    int details = problem.indexOf('\n');
+    return details >= 0 && problem.length() - details > MAX_DETAILS;
+  }
+
+  private static String format(Entry finding, boolean full) {
     StringJoiner lines =
-        new StringJoiner("\n")
-            .add(finding.subject() + ": " + finding.problem().replace("\n", "\n  "));
+        new StringJoiner("\n").add(heading(finding.subject(), finding.problem(), full));
+    // Nobody should be handed the command that signs or merges what they have not seen.
+    boolean showsChoices = full || !hasLongDetails(finding.problem());
     for (Offer offer : finding.remedies()) {
+      if (!offer.selected() && !showsChoices) {
+        continue;
+      }
       String name =
           offer.name()
               + (offer.consent() == Remedy.Kind.DISCARDS_WRITES ? ", discards writes" : "");

@@ -77,6 +77,9 @@ public final class Recover extends ShellCommand {
   @Option(names = "--yes", description = "Apply the current plan without seeing it first.")
   boolean yes;
 
+  @Option(names = "--full", description = "Also print long details, such as a record to sign.")
+  boolean full;
+
   @Mixin OutputFormat output;
 
   /** Made once, so that the steps that were authorized are those that are applied. */
@@ -99,12 +102,12 @@ public final class Recover extends ShellCommand {
         applied.add(apply(step));
       } catch (AdminException e) {
         throw CommandException.failedWithOutput(
-            output.render(outcome(applied), Recover::format),
+            output.render(outcome(applied), this::format),
             "Recovery stopped at " + step.subject() + ": " + e.getMessage());
       }
     }
     Outcome outcome = outcome(applied);
-    String text = output.render(outcome, Recover::format);
+    String text = output.render(outcome, this::format);
     if (!outcome.remaining().leavesNothing()) {
       throw CommandException.failedWithOutput(text, "Recovery is not complete.");
     }
@@ -150,7 +153,8 @@ public final class Recover extends ShellCommand {
   }
 
   private String renderPlan() {
-    return output.render(PlanReport.of(plan(), choices, instances.list()), PlanReport::format);
+    return output.render(
+        PlanReport.of(plan(), choices, instances.list()), report -> report.format(full));
   }
 
   private RecoveryPlan plan() {
@@ -160,14 +164,13 @@ public final class Recover extends ShellCommand {
     return plan;
   }
 
-  private static String format(Outcome outcome) {
+  private String format(Outcome outcome) {
     StringJoiner paragraphs = new StringJoiner("\n\n");
     for (Applied each : outcome.applied()) {
       paragraphs.add(
-          "%s: %s\n  Applied (%s): %s"
+          "%s\n  Applied (%s): %s"
               .formatted(
-                  each.subject(),
-                  each.problem().replace("\n", "\n  "),
+                  PlanReport.heading(each.subject(), each.problem(), full),
                   each.remedy(),
                   each.effect()));
     }
@@ -175,7 +178,7 @@ public final class Recover extends ShellCommand {
       // Other servers and background tasks report their health only at intervals.
       paragraphs.add("For up to a minute, health:check may still ask you to run recover.");
     }
-    return Formats.printable(paragraphs.add(outcome.remaining().format()).toString());
+    return Formats.printable(paragraphs.add(outcome.remaining().format(full)).toString());
   }
 
   @Override

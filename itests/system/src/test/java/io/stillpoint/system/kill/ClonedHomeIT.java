@@ -9,6 +9,10 @@ import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.system.PostgresServers;
 import io.stillpoint.system.Waits;
 import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -26,6 +30,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
@@ -72,6 +78,10 @@ class ClonedHomeIT {
     }
     server.command("trigger:create Orders --url " + function.url());
     server.stop();
+    copyHome();
+  }
+
+  private void copyHome() throws Exception {
     TestServer.dropDatabase(clone);
     TestServer.endSessions(production.home);
     TestServer.endSessions(production.vendorDatabase);
@@ -108,6 +118,48 @@ class ClonedHomeIT {
       createTable(sdk, "Far");
       Waits.untilRestorable(sdk, "Orders", Instant.now());
 
+      assertTrue(staging.command("recover").contains("Nothing needs recovery."));
+      assertProductionUntouched();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("ci")
+  void detachesInOneStepWithoutProductionsMasterKey(boolean hasOwnKey) throws Exception {
+    ServerProcess server = production.servers.get(0);
+    server.start();
+    server.command("key:create shop --role admin");
+    server.command("operator:create ada");
+    Path policy =
+        Path.of(System.getProperty("stillpoint.root"), "examples/tenants/shop-policy.json");
+    server.command("role:create reader --policy " + policy);
+    server.stop();
+    copyHome();
+    Path ownKey = Files.copy(folder.resolve("master.key"), folder.resolve("own.key"));
+    Files.writeString(ownKey, "s".repeat(64));
+
+    try (ServerProcess staging = startOnClone("pg", hasOwnKey ? "file:" + ownKey : "")) {
+      String plan = staging.shell("recover");
+      assertTrue(plan.contains("revokes the access keys that it cannot decrypt (1)"), plan);
+      assertTrue(plan.contains("restart this server with the original's master key"), plan);
+      assertFalse(plan.contains("record/") || plan.contains("signature/"), plan);
+
+      staging.command(
+          "recover --yes --choose deployment/clone=detach --choose table/Far=abandon --discard-writes");
+
+      HttpRequest unsigned =
+          HttpRequest.newBuilder(staging.endpoint())
+              .header("Content-Type", "application/x-amz-json-1.0")
+              .header("X-Amz-Target", "DynamoDB_20120810.ListTables")
+              .POST(BodyPublishers.ofString("{}"))
+              .build();
+      String answer = HttpClient.newHttpClient().send(unsigned, BodyHandlers.ofString()).body();
+      assertTrue(answer.contains("MissingAuthenticationToken"), answer);
+      assertFalse(staging.command("operator:list").contains("ada"));
+      assertFalse(staging.command("role:list").contains("reader"));
+      staging.command("key:create shop --role admin");
+      staging.awaitHealthy();
       assertTrue(staging.command("recover").contains("Nothing needs recovery."));
       assertProductionUntouched();
     }
@@ -163,6 +215,10 @@ class ClonedHomeIT {
   }
 
   private ServerProcess startOnClone(String instance) throws Exception {
+    return startOnClone(instance, "file:" + folder.resolve("master.key"));
+  }
+
+  private ServerProcess startOnClone(String instance, String masterKey) throws Exception {
     List<String> connection = new ArrayList<>(PostgresServers.instanceConfig(clone));
     connection.set(0, "instance=" + instance);
     return ServerProcess.start(
@@ -171,7 +227,7 @@ class ClonedHomeIT {
             "io.stillpoint.postgres-" + instance + ".cfg",
             connection,
             "stillpoint.cfg",
-            List.of("home=" + instance, "masterKey=file:" + folder.resolve("master.key"))));
+            List.of("home=" + instance, "masterKey=" + masterKey)));
   }
 
   private static void createTable(DynamoDbClient sdk, String name) throws Exception {

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.access;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.Deadline;
@@ -12,7 +13,6 @@ import io.stillpoint.engine.deployment.Rows;
 import io.stillpoint.engine.deployment.masterkey.SecretsInUse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -74,9 +74,16 @@ public final class KeyRows implements SecretsInUse {
   }
 
   @Override
-  public Optional<StoredKey> first(Deadline deadline) {
+  public List<StoredKey> active(Deadline deadline) {
     return decodeReadable(list(deadline), new ArrayList<>()).stream()
         .filter(key -> !key.isRevoked())
-        .findFirst();
+        .toList();
+  }
+
+  @Override
+  public void revoke(String name, Deadline deadline) {
+    active(deadline).stream()
+        .filter(key -> key.name().equals(name))
+        .forEach(key -> put(key.withSecret(Bytes.EMPTY), deadline));
   }
 }

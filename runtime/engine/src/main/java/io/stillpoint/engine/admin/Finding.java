@@ -2,17 +2,21 @@ package io.stillpoint.engine.admin;
 
 import io.stillpoint.engine.request.Caller;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Something that a restore, a clone or a loss has left for an operator to settle. No component is
  * null.
  *
  * @param subject unique within a plan, such as {@code instance/main} or {@code table/Orders}
- * @param problem what was observed, for people
+ * @param problem what was observed, for people. Lines after the first are details, which the shell
+ *     leaves out if they are long
  * @param remedies alternatives, of which at most one is routine. Empty if the remedy lies outside
  *     the server, as {@code problem} then explains
+ * @param explains other areas, whose findings would only follow from this one. The plan leaves
+ *     those out
  */
-public record Finding(String subject, String problem, List<Remedy> remedies) {
+public record Finding(String subject, String problem, List<Remedy> remedies, Set<Area> explains) {
   /** The parts of a plan, in the order in which they are applied. */
   public enum Area {
     INSTANCES,
@@ -46,6 +50,12 @@ public record Finding(String subject, String problem, List<Remedy> remedies) {
 
   public Finding {
     remedies = List.copyOf(remedies);
+    explains = Set.copyOf(explains);
+  }
+
+  /** Creates a finding that explains no others. */
+  public Finding(String subject, String problem, List<Remedy> remedies) {
+    this(subject, problem, remedies, Set.of());
   }
 
   /**

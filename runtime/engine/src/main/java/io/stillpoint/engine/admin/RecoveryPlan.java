@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What all features have found at one time. Immutable.
  *
- * @param sections in the order in which their remedies are applied
+ * @param sections in the order in which their remedies are applied, without the areas that a
+ *     finding {@linkplain Finding#explains explains}
  */
 public record RecoveryPlan(List<Section> sections) {
   /** The choice that leaves a finding as it is, even if it has a routine remedy. */
@@ -67,7 +68,16 @@ public record RecoveryPlan(List<Section> sections) {
   }
 
   public RecoveryPlan {
-    sections = sections.stream().sorted(Comparator.comparing(Section::area)).toList();
+    List<Area> explained =
+        sections.stream()
+            .flatMap(section -> section.findings().stream())
+            .flatMap(finding -> finding.explains().stream())
+            .toList();
+    sections =
+        sections.stream()
+            .filter(section -> !explained.contains(section.area()))
+            .sorted(Comparator.comparing(Section::area))
+            .toList();
   }
 
   /** Returns the findings of all areas that could be examined. */

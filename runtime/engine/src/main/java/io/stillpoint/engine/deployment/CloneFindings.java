@@ -4,9 +4,11 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Finding;
+import io.stillpoint.engine.admin.Finding.Area;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.deployment.OriginalsDeclarations.Unverifiable;
 import io.stillpoint.engine.deployment.ownership.Decision;
 import io.stillpoint.engine.deployment.timeline.InstanceRecord;
 import io.stillpoint.engine.deployment.timeline.UnconfirmedMove;
@@ -69,16 +71,21 @@ public final class CloneFindings implements FindingSource {
   }
 
   private Finding describe(UnconfirmedMove move) {
+    Unverifiable lost = declarations.unverifiable();
+    Set<Area> explained =
+        lost.equals(Unverifiable.NOTHING) ? Set.of() : Set.of(Area.DECLARATIONS, Area.KEYS);
     Remedy detach =
         new Remedy(
             "detach",
             "Makes this copy a deployment of its own. It keeps the tables of its home, and gives up"
-                + " the original's other databases, triggers, migrations and backup store.",
+                + " the original's other databases, triggers, migrations and backup store."
+                + describeLoss(lost, move),
             // Even if it was interrupted, because the row that says so is not signed.
             Remedy.Kind.CHOICE,
-            () -> detach(move));
+            () -> detach(move, lost));
     if (move.detaching()) {
-      return new Finding(SUBJECT, "The detachment of this clone was interrupted.", List.of(detach));
+      return new Finding(
+          SUBJECT, "The detachment of this clone was interrupted.", List.of(detach), explained);
     }
     Remedy confirm =
         new Remedy(
@@ -94,7 +101,29 @@ public final class CloneFindings implements FindingSource {
             ? "The home has replaced one that may have been a clone, whose original may be in use."
             : "The home's database is at a new address, and may be a clone. It was registered at %s."
                 .formatted(String.join(" and ", new TreeSet<>(move.from()))),
-        List.of(confirm, detach));
+        List.of(confirm, detach),
+        explained);
+  }
+
+  private static String describeLoss(Unverifiable lost, UnconfirmedMove move) {
+    if (lost.equals(Unverifiable.NOTHING)) {
+      return "";
+    }
+    StringBuilder text =
+        new StringBuilder(" It also gives up what this server's master key cannot verify.");
+    if (!lost.accessKeys().isEmpty()) {
+      text.append(
+          " It revokes the access keys that it cannot decrypt (%s); requests must still be signed, so run key:create next."
+              .formatted(lost.accessKeys().size()));
+    }
+    if (lost.storedRecord()) {
+      text.append(
+          " It drops the shared settings, instances, plugins, operators, roles and issuers, except those that this server has verified before.");
+    }
+    if (!move.detaching()) {
+      text.append(" To keep all that, first restart this server with the original's master key.");
+    }
+    return text.toString();
   }
 
   private void confirm(UnconfirmedMove move) {
@@ -112,8 +141,9 @@ public final class CloneFindings implements FindingSource {
   }
 
   /** The clone stays isolated until the last step, and each step can be repeated. */
-  private void detach(UnconfirmedMove move) {
+  private void detach(UnconfirmedMove move, Unverifiable lost) {
     requireAlone();
+    declarations.prepare(lost);
     Map<String, InstanceRecord> registered = metadata.call(Timelines::readAll);
     Set<String> kept = new HashSet<>();
     Set<String> disowned = new HashSet<>();
@@ -127,8 +157,7 @@ public final class CloneFindings implements FindingSource {
         });
     UnconfirmedMove begun = new UnconfirmedMove(move.from(), move.stamp(), true);
     timelines.amendHome(move, home -> home.withMove(begun).disowning(disowned), deadline());
-    // First under the old ID, while the signatures of the plugins and operators still hold.
-    declarations.detach(kept);
+    // First the new ID, so that nothing is ever revoked or signed in the original's name.
     id.renew(deadline());
     declarations.detach(kept);
     requireAlone();

@@ -18,11 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Starts servers on a home at a new address. All of them are given the original's {@code extra}.
@@ -151,19 +148,15 @@ class ClonedHomeTest extends TimelineFixture {
     assertDetached(startOn("second", clone));
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2})
-  void canOnlyFinishInterruptedDetachment(int failingCall) throws IOException {
+  @Test
+  void canOnlyFinishInterruptedDetachment() throws IOException {
     Address clone = cloneHome();
     Server staging = startOn("staging", clone);
-    AtomicInteger calls = new AtomicInteger();
     CloneFindings crashing =
         findings(
             staging,
-            kept -> {
-              if (calls.incrementAndGet() == failingCall) {
-                throw new AdminException("Crashed");
-              }
+            () -> {
+              throw new AdminException("Crashed");
             });
     assertThrows(AdminException.class, () -> Remedies.apply(crashing, SUBJECT, "detach"));
     staging.close();
@@ -265,10 +258,25 @@ class ClonedHomeTest extends TimelineFixture {
   }
 
   private static CloneFindings findings(Server server) {
-    return findings(server, kept -> {});
+    return findings(server, () -> {});
   }
 
-  private static CloneFindings findings(Server server, OriginalsDeclarations declarations) {
+  private static CloneFindings findings(Server server, Runnable onDetach) {
+    OriginalsDeclarations declarations =
+        new OriginalsDeclarations() {
+          @Override
+          public Unverifiable unverifiable() {
+            return Unverifiable.NOTHING;
+          }
+
+          @Override
+          public void prepare(Unverifiable confirmed) {}
+
+          @Override
+          public void detach(Set<String> keptInstances) {
+            onDetach.run();
+          }
+        };
     return new CloneFindings(
         server.backends,
         server.deployment.metadata,

@@ -150,7 +150,7 @@ final class SessionMutants {
                 "a clone accepts the original's sessions",
                 "SessionLifeTest#isInvalidInDetachedClone",
                 "deployment")
-            .edit(SESSIONS, "session.deployment().equals(records.knownDeployment())", "true"),
+            .edit(SESSIONS, "session.deployment().equals(deployment)", "true"),
         mutant(
                 "a server without keys ignores sessions",
                 "KeylessSessionTest#enforcesOnlyItsOwnSessions",

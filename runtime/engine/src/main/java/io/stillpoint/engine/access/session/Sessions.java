@@ -82,7 +82,7 @@ public final class Sessions {
     Instant expires = Collections.min(List.of(now.plus(duration), origin.notAfter()));
     Session session =
         new Session(
-            records.knownDeployment(),
+            records.knownDeployment().orElseThrow(Sessions::notCaughtUp),
             role.id(),
             identity,
             origin.through(role),
@@ -132,9 +132,9 @@ public final class Sessions {
       throw new ServiceException(
           ErrorType.EXPIRED_TOKEN, "The security token included in the request is expired");
     }
-    if (!session.deployment().equals(records.knownDeployment())) {
-      // A server learns its deployment's ID with the first record.
-      requireCaughtUp(!records.knownDeployment().isEmpty());
+    // A server learns its deployment's ID with the first record.
+    String deployment = records.knownDeployment().orElseThrow(Sessions::notCaughtUp);
+    if (!session.deployment().equals(deployment)) {
       return Optional.empty();
     }
     if (!Collections.disjoint(records.withdrawn(), session.origin().endedBy())) {
@@ -161,10 +161,14 @@ public final class Sessions {
 
   private static void requireCaughtUp(boolean caughtUp) {
     if (!caughtUp) {
-      throw new ServiceException(
-          ErrorType.SERVICE_UNAVAILABLE,
-          "This server has not caught up with the session's role yet.");
+      throw notCaughtUp();
     }
+  }
+
+  private static ServiceException notCaughtUp() {
+    return new ServiceException(
+        ErrorType.SERVICE_UNAVAILABLE,
+        "This server has not caught up with the session's role yet.");
   }
 
   private OpenSession cache(String keyId, String token, Session session, DeclaredRole role) {

@@ -151,6 +151,35 @@ public final class RecordSignatures implements RecordSigner {
     }
   }
 
+  /** Returns the names of the active access keys that no master key of this server decrypts. */
+  public Set<String> undecryptableSecrets() {
+    List<MasterKey> own = folder.readableKeys();
+    return secrets.active(Deadline.after(TIMEOUT)).stream()
+        .filter(secret -> own.stream().noneMatch(key -> key.protects(secret)))
+        .map(EncryptedSecret::name)
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /**
+   * Generates the master key if there is none, whichever key the deployment has used so far.
+   *
+   * @throws ServiceException if the key is configured or present, but cannot be read
+   */
+  public void requireReadableKey() {
+    folder.sharedMasterKey(Optional.empty());
+  }
+
+  /**
+   * Revokes the {@link #undecryptableSecrets}, and deletes the signatures of other master keys and
+   * deployments. Either would keep this server from using its own key. Can be repeated.
+   */
+  public void discardUnverifiable() {
+    undecryptableSecrets().forEach(name -> secrets.revoke(name, Deadline.after(TIMEOUT)));
+    rows.list().stream()
+        .filter(each -> !folder.hasSigned(each))
+        .forEach(each -> revoke(each.key()));
+  }
+
   /** Returns the signatures that the master key or the new one has made. */
   public List<StoredSignature> genuine() {
     return rows.list().stream().filter(folder::hasSigned).toList();

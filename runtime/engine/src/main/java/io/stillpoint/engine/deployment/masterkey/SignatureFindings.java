@@ -40,7 +40,7 @@ public final class SignatureFindings implements FindingSource {
   private Finding findingOf(SensitiveRecord record) {
     return new Finding(
         "signature/" + record.key(),
-        "This server's master key has not signed this record. Someone with access to the database may have written it: "
+        "This server's master key has not signed this record. Someone with access to the database may have written it:\n"
             + record.content(),
         List.of(
             new Remedy(

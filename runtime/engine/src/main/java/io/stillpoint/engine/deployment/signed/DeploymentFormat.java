@@ -22,6 +22,7 @@ import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Fields;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
+import java.util.Optional;
 
 /** Declares how this package's records are stored. */
 public final class DeploymentFormat {
@@ -120,16 +121,24 @@ public final class DeploymentFormat {
   static final RecordCodec<Revision> REVISION =
       RecordCodec.json("deployment record", REVISION_LAYOUT);
 
-  static final RecordCodec<LocalCopy> COPY =
+  /** Stores the absence of a value as an empty text. */
+  private static final FieldType<Optional<String>> TEXT_OR_NONE =
+      TEXT.as(
+          "a text",
+          text -> text.isEmpty() ? Optional.empty() : Optional.of(text),
+          value -> value.orElse(""));
+
+  static final RecordCodec<RememberedRecord> COPY =
       RecordCodec.json(
           "copy of the deployment record",
           fields ->
-              new LocalCopy(
-                  fields.required("deployment", TEXT, LocalCopy::deployment),
-                  fields.required("revision", objectOf(REVISION_LAYOUT), LocalCopy::revision),
-                  fields.required("withdrawn", setOf(WITHDRAWAL), LocalCopy::withdrawn),
+              new RememberedRecord(
+                  fields.required("deployment", TEXT_OR_NONE, RememberedRecord::deployment),
                   fields.required(
-                      "setAside", listOf(objectOf(REVISION_LAYOUT)), LocalCopy::setAside)));
+                      "revision", objectOf(REVISION_LAYOUT), RememberedRecord::revision),
+                  fields.required("withdrawn", setOf(WITHDRAWAL), RememberedRecord::withdrawn),
+                  fields.required(
+                      "setAside", listOf(objectOf(REVISION_LAYOUT)), RememberedRecord::setAside)));
 
   private DeploymentFormat() {}
 

@@ -54,7 +54,7 @@ public final class DeploymentStore {
   /**
    * Changed under its own lock, which unlike this object's is never held during a database call.
    */
-  private final LocalState.Section<LocalCopy> copy;
+  private final LocalState.Section<RememberedRecord> copy;
 
   private final LocalState.Section<Optional<String>> joined;
   private final AtomicLong repairs = new AtomicLong();
@@ -91,8 +91,8 @@ public final class DeploymentStore {
     this.signatures = signatures;
     this.state = state;
     rows = new RecordRows(metadata, signatures);
-    copy = state.section("record", DeploymentFormat.COPY, LocalCopy.EMPTY);
-    known = copy.get().effective();
+    copy = state.section("record", DeploymentFormat.COPY, RememberedRecord.NOTHING);
+    known = copy.get().revisionInEffect();
     joined = state.text("joined");
     phase = joined.get().isPresent() ? Phase.RESTARTED : Phase.NEW;
     signatures.register(RecordRows.KIND, () -> rows.read().sensitive().stream().toList());
@@ -137,8 +137,11 @@ public final class DeploymentStore {
     };
   }
 
-  /** Returns the ID of the deployment that the local copy belongs to. Does not block. */
-  public String knownDeployment() {
+  /**
+   * Returns the ID of the deployment that the local copy belongs to, or empty without a copy. Does
+   * not block.
+   */
+  public Optional<String> knownDeployment() {
     return copy.get().deployment();
   }
 
@@ -255,7 +258,7 @@ public final class DeploymentStore {
     if (verdict instanceof Verdict.Follow follow) {
       accept(follow.revision());
     } else if (verdict instanceof Verdict.ChangeDeployment change) {
-      changeCopy(local -> local.leavingDeployment().with(stored.withdrawn()));
+      changeCopy(local -> local.afterLeavingDeployment().withWithdrawals(stored.withdrawn()));
       accept(change.revision());
     } else if (verdict instanceof Refusal refused) {
       if (refused.cause() == Cause.OUTDATED) {
@@ -342,7 +345,7 @@ public final class DeploymentStore {
           .sorted()
           .forEach(rows::addPending);
       // A first revision would demand one master key of servers that have not needed one so far.
-      if (refusal.isEmpty() && known.exists() && tryChange(stored, copy.get().content())) {
+      if (refusal.isEmpty() && known.exists() && tryChange(stored, copy.get().contentInEffect())) {
         stored.pending().forEach(rows::deletePending);
       }
     } catch (StorageException | ServiceException e) {
@@ -366,7 +369,7 @@ public final class DeploymentStore {
             .filter(each -> !withdrawn().contains(each) && each.isWellFormed())
             .toList();
     if (!added.isEmpty()) {
-      changeCopy(local -> local.with(added));
+      changeCopy(local -> local.withWithdrawals(added));
     }
   }
 
@@ -384,7 +387,7 @@ public final class DeploymentStore {
   private Optional<DeploymentRecord> tryUpdate(UnaryOperator<DeploymentRecord> change) {
     Stored stored = catchUp();
     requireAccepted();
-    DeploymentRecord current = copy.get().content();
+    DeploymentRecord current = copy.get().contentInEffect();
     DeploymentRecord next = change.apply(current).without(current.withdrawn());
     return next.equals(current) || tryChange(stored, next) ? Optional.of(next) : Optional.empty();
   }
@@ -420,21 +423,29 @@ public final class DeploymentStore {
 
   /**
    * Replaces the stored record, even a refused one, with a changed local copy, after the deployment
-   * has got a new ID. Signs with this server's master key, whichever has signed before.
+   * has got a new ID. Signs with this server's master key, whichever has signed before. Discards
+   * the versions that are set aside, because they are the original's.
    */
   public synchronized void replaceAfterDetaching(UnaryOperator<DeploymentRecord> change) {
+    changeCopy(RememberedRecord::withNothingSetAside);
     Stored stored = rows.read();
     if (stored.row().isPresent() || known.exists()) {
       remember(stored.withdrawn());
-      LocalCopy local = copy.get();
-      impose(stored, local.revision().next(change.apply(local.content())));
+      RememberedRecord local = copy.get();
+      impose(stored, local.revision().next(change.apply(local.contentInEffect())));
     }
+  }
+
+  /** Fails unless the local copy is in the state file. */
+  void requireSaved() {
+    state.flush();
   }
 
   /** Replaces a refused row with the local copy, unless the row has changed. */
   synchronized void overwrite(Stored refused) {
-    LocalCopy local = copy.get();
-    impose(refused, known.exists() ? local.revision() : Revision.NONE.next(local.content()));
+    RememberedRecord local = copy.get();
+    impose(
+        refused, known.exists() ? local.revision() : Revision.NONE.next(local.contentInEffect()));
   }
 
   private void impose(Stored replaced, Revision own) {
@@ -447,7 +458,8 @@ public final class DeploymentStore {
   }
 
   /**
-   * Ends a divergence with a child of the local copy and another revision.
+   * Ends a divergence with a child of the local copy and another revision, which must still be
+   * stored or set aside.
    *
    * @param content computes the child's content from the local copy's
    */
@@ -455,9 +467,13 @@ public final class DeploymentStore {
     Stored stored = catchUp();
     if (!stored.revision().equals(Optional.of(other))) {
       requireAccepted();
+      if (!copy.get().setAside().contains(other)) {
+        throw new AdminException(
+            "The other version of the deployment record has been replaced or discarded. Run recover again.");
+      }
     }
-    LocalCopy local = copy.get();
-    DeploymentRecord next = content.apply(local.content()).without(local.withdrawn());
+    RememberedRecord local = copy.get();
+    DeploymentRecord next = content.apply(local.contentInEffect()).without(local.withdrawn());
     if (!tryWrite(stored, Revision.childOf(List.of(local.revision(), other), next))) {
       throw contended();
     }
@@ -466,7 +482,7 @@ public final class DeploymentStore {
   }
 
   /** Takes in another server's genuine copy of this deployment's record. */
-  synchronized void consider(LocalCopy other) {
+  synchronized void consider(RememberedRecord other) {
     catchUp();
     remember(other.withdrawn());
     if (other.revision().descendsFrom(copy.get().revision())) {
@@ -475,11 +491,11 @@ public final class DeploymentStore {
     Revision own = copy.get().revision();
     Stream.concat(Stream.of(other.revision()), other.setAside().stream())
         .filter(offered -> !offered.equals(own) && !own.follows(offered))
-        .forEach(diverged -> changeCopy(local -> local.settingAside(diverged)));
+        .forEach(diverged -> changeCopy(local -> local.withSetAside(diverged)));
     refresh();
   }
 
-  LocalCopy localCopy() {
+  RememberedRecord remembered() {
     return copy.get();
   }
 
@@ -497,19 +513,19 @@ public final class DeploymentStore {
   }
 
   boolean isFromOtherDeployment() {
-    return known.exists() && !copy.get().deployment().equals(deploymentId());
+    return known.exists() && !copy.get().belongsTo(deploymentId());
   }
 
   private void accept(Revision revision) {
     if (revision.exists()) {
       String deployment = deploymentId();
-      changeCopy(local -> local.accepting(deployment, revision));
+      changeCopy(local -> local.withAccepted(deployment, revision));
     }
   }
 
-  private void changeCopy(UnaryOperator<LocalCopy> change) {
+  private void changeCopy(UnaryOperator<RememberedRecord> change) {
     synchronized (copy) {
-      LocalCopy next = change.apply(copy.get());
+      RememberedRecord next = change.apply(copy.get());
       if (next.equals(copy.get())) {
         return;
       }
@@ -519,7 +535,7 @@ public final class DeploymentStore {
         // A full disk must not delay a revocation.
         LOG.warn("Cannot save the copy of the deployment record; will retry: {}", e.getMessage());
       }
-      known = next.effective();
+      known = next.revisionInEffect();
     }
   }
 

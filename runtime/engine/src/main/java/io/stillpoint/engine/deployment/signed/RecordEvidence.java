@@ -36,7 +36,7 @@ public final class RecordEvidence {
   private final DeploymentStore store;
   private final KeyFolder keys;
 
-  /** An encoded {@link LocalCopy} with its signature. */
+  /** An encoded {@link RememberedRecord} with its signature. */
   record Signed(String copy, String mac) {
     static final RecordCodec<Signed> CODEC =
         RecordCodec.json(
@@ -68,7 +68,7 @@ public final class RecordEvidence {
    * @return empty if the server has no copy or no master key; an earlier text should then be kept
    */
   public Optional<String> export() {
-    LocalCopy local = store.localCopy();
+    RememberedRecord local = store.remembered();
     if (!local.revision().exists()) {
       return Optional.empty();
     }
@@ -88,8 +88,8 @@ public final class RecordEvidence {
    */
   public void offer(String text) {
     verify(text, keys::hasSigned)
-        .filter(offered -> !offered.equals(store.localCopy()))
-        .filter(offered -> offered.deployment().equals(store.deploymentId()))
+        .filter(offered -> !offered.equals(store.remembered()))
+        .filter(offered -> offered.belongsTo(store.deploymentId()))
         .ifPresent(store::consider);
   }
 
@@ -105,14 +105,14 @@ public final class RecordEvidence {
             signature ->
                 keys.hasSigned(signature)
                     || (masterKey != null && read(masterKey).hasSigned(signature)))
-        .map(LocalCopy::content);
+        .map(RememberedRecord::contentInEffect);
   }
 
   /** Returns this server's withdrawals. A deployment can have some before it has a record. */
   public SavedWithdrawals exportWithdrawals() {
-    LocalCopy local = store.localCopy();
+    RememberedRecord local = store.remembered();
     Set<Withdrawal> all =
-        (store.isFromOtherDeployment() ? local.leavingDeployment() : local).withdrawn();
+        (store.isFromOtherDeployment() ? local.afterLeavingDeployment() : local).withdrawn();
     return new SavedWithdrawals(all, all.isEmpty() ? Set.of() : macsOf(all));
   }
 
@@ -150,7 +150,8 @@ public final class RecordEvidence {
     }
   }
 
-  private static Optional<LocalCopy> verify(String text, Predicate<StoredSignature> isGenuine) {
+  private static Optional<RememberedRecord> verify(
+      String text, Predicate<StoredSignature> isGenuine) {
     try {
       return Optional.of(Signed.CODEC.decode(Bytes.utf8(text)))
           .filter(signed -> isGenuine.test(signed.signature()))

@@ -22,6 +22,11 @@ import org.osgi.service.component.annotations.Reference;
 @Component
 public final class RecordFindings implements FindingSource {
   private static final String STORED = "record/stored";
+  private static final String LOSS =
+      "All servers lose the instances, triggers, settings, plugins, operators and roles that only the other version has.";
+  private static final String RISK =
+      "That brings back the other version's instances, triggers, backup store, plugins, operators and roles."
+          + " They may be those of a live deployment, whose databases and functions this one would then use.";
 
   private final DeploymentStore store;
 
@@ -42,7 +47,7 @@ public final class RecordFindings implements FindingSource {
     return store
         .lastRefusal()
         .map(refusal -> List.of(ofRefusal(refusal)))
-        .orElseGet(() -> store.localCopy().setAside().stream().map(this::ofSetAside).toList());
+        .orElseGet(() -> store.remembered().setAside().stream().map(this::ofSetAside).toList());
   }
 
   private Finding ofRefusal(Refusal refusal) {
@@ -60,7 +65,10 @@ public final class RecordFindings implements FindingSource {
         problem + stored.map(other -> differences(divergenceFrom(other))).orElse(""),
         List.of(
             new Remedy(
-                "overwrite", effect, Remedy.Kind.CHOICE, () -> store.overwrite(refusal.stored()))));
+                "overwrite",
+                effect + " " + LOSS,
+                Remedy.Kind.CHOICE,
+                () -> store.overwrite(refusal.stored()))));
   }
 
   private Finding ofSetAside(Revision other) {
@@ -78,7 +86,7 @@ public final class RecordFindings implements FindingSource {
       remedies.add(
           merge(
               "merge",
-              "Keeps this server's version, which has all that the other has",
+              "Keeps this server's version, which has all that the other has.",
               Remedy.Kind.ROUTINE,
               other,
               divergence,
@@ -88,7 +96,7 @@ public final class RecordFindings implements FindingSource {
         remedies.add(
             merge(
                 "prefer-own",
-                both + ", and this server's where they conflict",
+                both + ", and this server's where they conflict. " + RISK,
                 Remedy.Kind.CHOICE,
                 other,
                 divergence,
@@ -96,19 +104,25 @@ public final class RecordFindings implements FindingSource {
         remedies.add(
             merge(
                 "prefer-other",
-                both + ", and the other's where they conflict",
+                both + ", and the other's where they conflict. " + RISK,
                 Remedy.Kind.CHOICE,
                 other,
                 divergence,
                 Divergence::preferOther));
       } else {
         remedies.add(
-            merge("merge", both, Remedy.Kind.CHOICE, other, divergence, Divergence::preferOwn));
+            merge(
+                "merge",
+                both + ". " + RISK,
+                Remedy.Kind.CHOICE,
+                other,
+                divergence,
+                Divergence::preferOwn));
       }
       remedies.add(
           merge(
               "discard-other",
-              "Gives up what only the other version has",
+              "Keeps this server's version. " + LOSS,
               Remedy.Kind.CHOICE,
               other,
               divergence,
@@ -135,14 +149,14 @@ public final class RecordFindings implements FindingSource {
         };
     return new Remedy(
         name,
-        "%s. Ends any rollout. The other version is %s.".formatted(effect, other.id()),
+        "%s Ends any rollout. The other version is %s.".formatted(effect, other.id()),
         kind,
         () -> store.merge(other, content));
   }
 
   private Divergence divergenceFrom(Revision other) {
-    LocalCopy local = store.localCopy();
-    return new Divergence(local.content(), other.content().without(local.withdrawn()));
+    RememberedRecord local = store.remembered();
+    return new Divergence(local.contentInEffect(), other.content().without(local.withdrawn()));
   }
 
   private static String differences(Divergence divergence) {

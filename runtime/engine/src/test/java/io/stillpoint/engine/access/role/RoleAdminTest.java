@@ -191,7 +191,9 @@ class RoleAdminTest extends RoleFixture {
 
   @Test
   void keepsRolesWhenCloneIsDetached() throws IOException {
-    new DetachedRecord(metadata, first.store()).detach(Set.of());
+    new DetachedRecord(
+            metadata, first.store(), TestKeys.signatures(engine.deployment, first.ring()))
+        .detach(Set.of());
     assertTrue(allows(node("new").shop(), "GetItem"));
   }
 

@@ -70,8 +70,8 @@ class DeploymentRecordTest {
         DeploymentFormat.REVISION);
     assertSameBytes(
         "deployment-record-copy.json",
-        new LocalCopy(
-            "d",
+        new RememberedRecord(
+            Optional.of("d"),
             new Revision(1, "a", Map.of(), DeploymentRecord.EMPTY),
             Set.of(Withdrawal.ofKey("SP1")),
             List.of()),
