@@ -349,7 +349,7 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     BackupServer copy = start("copy", TestBackend.inFile(copied));
     await("it serves", () -> copy.engine.list("{}").contains("Music"));
     copy.saver.run();
-    assertContains("another copy of this deployment", copy.saver.problem().orElse(""));
+    assertContains("was rolled back or is a copy", copy.saver.problem().orElse(""));
     copy.service.delete(copy.context.catalog().list().get(0).info());
     copy.backups.create(ACCOUNT, "Music", "second", 0);
     await(

@@ -370,7 +370,7 @@ class StoreRollbackTest extends DeploymentsFixture {
     copy.saver.run();
 
     assertContains(
-        "detached copy of " + first.service.deployment(), copy.saver.problem().orElse(""));
+        "used by the deployment " + first.service.deployment(), copy.saver.problem().orElse(""));
   }
 
   @Test

@@ -40,12 +40,16 @@ public final class OwnershipGuard {
 
   /** Decides on whatever is outside the home and has no evidence of its own, such as a function. */
   public Decision outside() {
-    return decide(Role.OUTSIDE, new Observation.Unopened(), new Subject("", "", ""));
+    return decide(
+        Role.OUTSIDE,
+        new Observation.Unopened(),
+        new Subject("", "all that is outside the home", ""));
   }
 
   /** Decides whether this server may connect to an instance. */
   public Decision opening(String instance) {
-    return decide(new Observation.Unopened(), new Subject(instance, "", ""));
+    return decide(
+        new Observation.Unopened(), new Subject(instance, "the instance '" + instance + "'", ""));
   }
 
   /** Decides on the database of the subject's instance. */

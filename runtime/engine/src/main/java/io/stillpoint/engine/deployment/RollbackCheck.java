@@ -48,7 +48,7 @@ public final class RollbackCheck implements HealthCheck, MetricSource {
     if (outside.code().outcome() == Decision.Outcome.ISOLATE) {
       return new Result(
           Result.Status.WARN,
-          outside.message() + " Other instances, triggers, migrations and backups wait.");
+          "Other instances, triggers, migrations and backups wait. " + outside.message());
     }
     String warnings =
         instances().stream()

@@ -62,10 +62,11 @@ public record Decision(Code code, String message) {
 
     DAMAGED_STATE(Outcome.WAIT, "{damage}"),
     UNVERIFIED_HOME(
-        Outcome.WAIT, "The home instance '{home}' has not been admitted. See backend:list."),
+        Outcome.WAIT,
+        "The home instance '{home}' has not been admitted, so {place} must wait. See backend:list."),
     POSSIBLE_CLONE(
         Outcome.ISOLATE,
-        "The home may be a clone, so nothing outside it is used until deployment/clone is decided. Run recover.",
+        "The home may be a clone, so this server leaves {place} alone until deployment/clone is decided. Run recover.",
         Choice.MOVE,
         Choice.DETACH),
     DISOWNED(
@@ -156,7 +157,7 @@ public record Decision(Code code, String message) {
         Choice.RECLAIM),
     STORE_OF_RELATIVE(
         Outcome.REFUSE,
-        "The deployment {detail} uses the backup store {place}, and has the same table IDs as this one, because one is a detached copy of the other or both are of a third. Give this one a store of its own. If the other is gone for good, run backup:delete --deployment {detail} instead."),
+        "The backup store {place} is used by the deployment {detail}. One of the two is a detached copy of the other, or both are of a third, so they have the same table IDs. Give this one a store of its own. If the other is gone for good, run backup:delete --deployment {detail} instead."),
     STORE_FROM_COPIED_FILE(
         Outcome.REFUSE,
         "This deployment is a detached copy, and a file in etc/ may name the original's backup store. Remove the store from that file, and choose this deployment's own with setting:set backup.store.");
