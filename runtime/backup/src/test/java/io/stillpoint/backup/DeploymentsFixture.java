@@ -48,11 +48,14 @@ abstract class DeploymentsFixture {
   }
 
   BackupServer start(String name, TestBackend backend) {
+    settings.put("store", folder.resolve("store").toString());
+    return start(name, backend, Map.copyOf(settings));
+  }
+
+  BackupServer start(String name, TestBackend backend, Map<String, String> ownSettings) {
     TestClock clock = new TestClock();
     clock.advance(skipped);
-    settings.put("store", folder.resolve("store").toString());
-    BackupServer server =
-        new BackupServer(folder.resolve(name), backend, clock, Map.copyOf(settings));
+    BackupServer server = new BackupServer(folder.resolve(name), backend, clock, ownSettings);
     running.put(server, backend);
     return server;
   }

@@ -24,6 +24,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -109,9 +111,7 @@ class ClonedHomeIT {
           "recover --yes --choose deployment/clone=detach --choose table/Far=abandon --discard-writes");
       staging.stop();
     }
-    // Until the store's setting was gone, the check of the disk space could make a temporary file.
-    Path store = folder.resolve("store");
-    storedFiles.put(store, Files.getLastModifiedTime(store));
+
     try (ServerProcess staging = startOnClone("pg");
         DynamoDbClient sdk = Workloads.connect(staging)) {
       put(staging, "Orders", 2);
@@ -212,6 +212,71 @@ class ClonedHomeIT {
       assertTrue(staging.shell("recover").contains("deployment/clone"));
       assertProductionUntouched();
     }
+  }
+
+  @Test
+  @Tag("OPS-27")
+  void refusesProductionsStoreOnceDetached() throws Exception {
+    try (ServerProcess staging = startOnClone("pg");
+        DynamoDbClient sdk = Workloads.connect(staging)) {
+      staging.command(
+          "recover --yes --choose deployment/clone=detach --choose table/Far=abandon --discard-writes");
+      put(staging, "Orders", 1);
+      Waits.untilRestorable(sdk, "Orders", Instant.now());
+
+      String answer = staging.shell("setting:set backup.store=" + folder.resolve("store"));
+
+      assertTrue(answer.startsWith("1\n") && answer.contains("Nothing was saved"), answer);
+      put(staging, "Orders", 2);
+      Waits.untilRestorable(sdk, "Orders", Instant.now());
+      assertProductionUntouched();
+    }
+  }
+
+  @Test
+  @Tag("OPS-27")
+  void staysIsolatedWhenItsDatabaseIsRecreated() throws Exception {
+    try (ServerProcess staging = startOnClone("pg")) {
+      staging.stop();
+      TestServer.dropDatabase(clone);
+      TestServer.execute("postgres", "CREATE DATABASE " + clone);
+      staging.startUntil("run recover");
+
+      List<String> plans = new ArrayList<>();
+      Pattern offer = Pattern.compile("--choose (\\S+=(?:accept|abandon|merge|use-\\w+))");
+      for (int round = 0; round < 5; round++) {
+        plans.add(staging.shell("recover --full"));
+        Matcher choice = offer.matcher(plans.get(round));
+        if (!choice.find()) {
+          break;
+        }
+        staging.shell("recover --yes --discard-writes --choose " + choice.group(1));
+      }
+
+      assertTrue(staging.command("instance:list").contains("other"), plans::toString);
+      assertProductionUntouched();
+      assertTrue(plans.stream().allMatch(plan -> plan.contains("clone")), plans::toString);
+    }
+  }
+
+  @Test
+  @Tag("OPS-27")
+  void productionWritesNothingWhileItsStoreIsNotMounted() throws Exception {
+    Path store = folder.resolve("store");
+    Path elsewhere = Files.move(store, folder.resolve("unmounted"));
+    Files.createDirectory(store);
+    ServerProcess server = production.servers.get(0);
+    server.start();
+
+    String health = server.shell("health:check");
+    assertTrue(health.contains("The backup store " + store + " is unavailable"), health);
+    String refusal = server.shell("backup:create Orders");
+    assertTrue(refusal.startsWith("1\n") && refusal.contains("is unavailable"), refusal);
+    // This fails unless the folder is empty.
+    Files.delete(store);
+
+    Files.move(elsewhere, store);
+    server.command("backup:create Orders");
   }
 
   private ServerProcess startOnClone(String instance) throws Exception {

@@ -2,6 +2,7 @@ package io.stillpoint.backup.continuous;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 
 /** Looks into archives for the tests of other packages. */
 public final class TestArchives {
@@ -26,6 +27,14 @@ public final class TestArchives {
               last.clockFaults(),
               last.branchedAt())
           .publish(store);
+    }
+  }
+
+  /** Copies the archives of one store to another, where they outrank those of the first eras. */
+  public static void copyToLaterEra(ReadableStore from, BackupStore to) {
+    from.list(Archive.ROOT).forEach(file -> to.put(file.key(), from.get(file.key()).orElseThrow()));
+    for (Archive archive : Listing.archives(from).sources()) {
+      archive.at(archive.position().withEra(100)).publish(to);
     }
   }
 

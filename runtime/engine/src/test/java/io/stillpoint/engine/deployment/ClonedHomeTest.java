@@ -20,6 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Starts servers on a home at a new address. All of them are given the original's {@code extra}.
@@ -194,6 +196,82 @@ class ClonedHomeTest extends TimelineFixture {
     String reason = returned.backends.admission().rejection(HOME).orElseThrow();
     assertEquals(List.of(), Remedies.offered(returned.deployment.identityFindings));
     assertTrue(reason.contains("new data folder"), reason);
+  }
+
+  @Test
+  @Tag("OPS-27")
+  void staysIsolatedOnEmptyDatabaseThatReplacesTheClone() throws IOException {
+    Address clone = cloneHome();
+    Server staging = abandonForEmptyDatabase(clone);
+
+    assertTrue(staging.deployment.guard.outside().problem().isPresent(), "[OPS-27/sticky]");
+    assertIsolated(staging);
+    assertIsolated(startOn("second", clone));
+  }
+
+  @Test
+  @Tag("OPS-27")
+  void detachesEmptyDatabaseThatReplacesTheClone() throws IOException {
+    Server staging = abandonForEmptyDatabase(cloneHome());
+
+    Remedies.apply(findings(staging), SUBJECT, "detach");
+
+    assertEquals(Optional.empty(), staging.deployment.guard.outside().problem());
+    await("a rejection", () -> staging.backends.admission().rejection(EXTRA).isPresent());
+  }
+
+  @ParameterizedTest(name = "on an empty database: {0}")
+  @ValueSource(booleans = {false, true})
+  @Tag("OPS-27")
+  void noChoiceTakesDatabaseThatTheOriginalStillStamps(boolean emptied) throws IOException {
+    Address clone = cloneHome();
+    Server staging = emptied ? abandonForEmptyDatabase(clone) : startOn("staging", clone);
+    first.stamp(EXTRA);
+    first.stamp(EXTRA);
+
+    // The remedy "move" does this, and then waits for the instance.
+    Timelines timelines = staging.deployment.timelines;
+    timelines.amendHome(
+        timelines.unconfirmedMove().orElseThrow(), record -> record.withMove(null), deadline());
+
+    await(
+        "staging has decided",
+        () ->
+            staging.backends.isServing(EXTRA) || refusalOfExtra(staging).contains("another home"));
+    assertFalse(staging.backends.isServing(EXTRA), "[OPS-27/stranger]");
+    assertEquals(List.of(), Remedies.offered(staging.recovery));
+
+    first.close();
+    staging.awaitRefusal(EXTRA, "may only be restarting");
+    Remedies.apply(staging.recovery, "instance/extra", "accept");
+    staging.awaitServing();
+  }
+
+  @Test
+  @Tag("OPS-27")
+  void neverLetsFolderOfPossibleCloneJoinTheOriginal() throws IOException {
+    startOn("staging", cloneHome()).close();
+
+    Server returned = new Server("staging", home, extra, UpdateMode.OVERLAPPING);
+
+    returned.awaitRefusal(HOME, "new data folder");
+    assertEquals(List.of(), Remedies.offered(returned.recovery));
+  }
+
+  private Server abandonForEmptyDatabase(Address clone) {
+    startOn("staging", clone).close();
+    clone.database = empty();
+    Server staging = new Server("staging", clone, extra, UpdateMode.OVERLAPPING);
+    await("a rejection", () -> staging.backends.admission().rejection(HOME).isPresent());
+    String problem = staging.deployment.identityFindings.findings().get(0).problem();
+    assertTrue(problem.contains("may have been a clone"), problem);
+    Remedies.apply(staging.deployment.identityFindings, "home/local", "abandon");
+    await("the home serves", () -> staging.backends.isServing(HOME));
+    return staging;
+  }
+
+  private static String refusalOfExtra(Server server) {
+    return server.backends.admission().refusal(EXTRA).orElse("");
   }
 
   @Test
