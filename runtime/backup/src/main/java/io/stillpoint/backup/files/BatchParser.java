@@ -18,7 +18,7 @@ final class BatchParser implements ItemParser {
   private static final int MAX_NAME_CHARACTERS = 250_000;
 
   private final JsonSplitter json;
-  private final Runnable afterSkipping;
+  private final Runnable beforeRequest;
   private final String table;
   private final String partitionKey;
 
@@ -37,22 +37,21 @@ final class BatchParser implements ItemParser {
   /**
    * Creates a parser.
    *
-   * @param afterSkipping runs after each request for another table
+   * @param beforeRequest runs before each request, also those for other tables
    */
-  BatchParser(InputStream in, String table, String partitionKey, Runnable afterSkipping) {
-    this.afterSkipping = afterSkipping;
+  BatchParser(InputStream in, String table, String partitionKey, Runnable beforeRequest) {
+    this.beforeRequest = beforeRequest;
     json = new JsonSplitter(in);
     this.table = table;
     this.partitionKey = partitionKey;
   }
 
   /** Returns the tables of a file, with the line where each first appears. */
-  static Map<String, Long> tablesOf(InputStream in, Runnable afterRequest) throws IOException {
-    BatchParser parser = new BatchParser(in, "", "", afterRequest);
+  static Map<String, Long> tablesOf(InputStream in, Runnable beforeRequest) throws IOException {
+    BatchParser parser = new BatchParser(in, "", "", beforeRequest);
     try {
       while (parser.moveToRequest()) {
         parser.json.value();
-        afterRequest.run();
       }
       return parser.tables;
     } catch (IllegalArgumentException e) {
@@ -68,7 +67,6 @@ final class BatchParser implements ItemParser {
         long line = line();
         return () -> AnyJsonParser.decode(request, line, partitionKey);
       }
-      afterSkipping.run();
     }
     if (!tables.containsKey(table)) {
       throw new IllegalArgumentException(
@@ -79,6 +77,7 @@ final class BatchParser implements ItemParser {
 
   /** Consumes all that precedes the next request. Returns false at the end of the file. */
   private boolean moveToRequest() throws IOException {
+    beforeRequest.run();
     while (openObjects > 0 || json.peek() != JsonSplitter.END) {
       if (openObjects == 0) {
         openObject();

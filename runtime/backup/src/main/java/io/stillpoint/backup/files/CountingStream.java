@@ -13,6 +13,14 @@ final class CountingStream extends InputStream {
     this.in = in;
   }
 
+  InputStream source() {
+    return in;
+  }
+
+  long count() {
+    return count;
+  }
+
   /**
    * Makes reads fail with an IllegalArgumentException once so many further bytes have been read.
    */

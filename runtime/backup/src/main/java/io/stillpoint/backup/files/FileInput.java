@@ -25,8 +25,7 @@ public final class FileInput extends InputStream {
   private static final long NOT_STARTED = -1;
 
   private final String key;
-  private final InputStream content;
-  private long count;
+  private final CountingStream content;
 
   /** The thread's CPU time in nanoseconds at the first read for the current record. */
   private long recordStart = NOT_STARTED;
@@ -40,11 +39,12 @@ public final class FileInput extends InputStream {
       throws IOException {
     this.key = key;
     content =
-        switch (compression) {
-          case NONE -> file;
-          case GZIP -> new StrictGzipInputStream(new Compressed(file));
-          case ZSTD -> new ZstdInputStream(new ZstdFrameInputStream(key, new Compressed(file)));
-        };
+        new CountingStream(
+            switch (compression) {
+              case NONE -> file;
+              case GZIP -> new StrictGzipInputStream(new Compressed(file));
+              case ZSTD -> new ZstdInputStream(new ZstdFrameInputStream(key, new Compressed(file)));
+            });
   }
 
   /** Renews the time limit. Another thread may take over the stream only with this call. */
@@ -54,7 +54,7 @@ public final class FileInput extends InputStream {
 
   /** Returns the uncompressed bytes that have been read. */
   long count() {
-    return count;
+    return content.count();
   }
 
   private void requireTime() {
@@ -73,21 +73,19 @@ public final class FileInput extends InputStream {
 
   @Override
   public int read() throws IOException {
-    byte[] one = new byte[1];
-    return readNBytes(one, 0, 1) == 1 ? Byte.toUnsignedInt(one[0]) : -1;
+    requireTime();
+    return content.read();
   }
 
   @Override
   public int read(byte[] buffer, int offset, int length) throws IOException {
     requireTime();
-    int read = content.read(buffer, offset, length);
-    count += Math.max(0, read);
-    return read;
+    return content.read(buffer, offset, length);
   }
 
   @Override
   public void close() throws IOException {
-    content.close();
+    content.source().close();
   }
 
   /** Checks the time while a decompressor consumes input without producing any. */

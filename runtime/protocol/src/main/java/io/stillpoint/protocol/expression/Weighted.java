@@ -20,4 +20,9 @@ public sealed interface Weighted permits Condition, Projection, UpdateProgram {
   static long of(@Nullable Weighted expression) {
     return expression == null ? 0 : expression.weight();
   }
+
+  /** Returns the weight of a read, whose filter and projection may each be null. */
+  static long ofRead(@Nullable Condition filter, @Nullable Projection projection) {
+    return of(filter) + of(projection);
+  }
 }

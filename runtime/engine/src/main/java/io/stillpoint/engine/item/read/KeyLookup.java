@@ -61,7 +61,7 @@ public record KeyLookup(
   }
 
   long weight() {
-    return Weighted.of(filter) + Weighted.of(projection);
+    return Weighted.ofRead(filter, projection);
   }
 
   /** Filters and projects the item of an entry, which is null if the item does not exist. */

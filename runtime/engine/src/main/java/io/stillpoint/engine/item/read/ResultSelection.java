@@ -67,7 +67,7 @@ record ResultSelection(
   }
 
   long weight() {
-    return Weighted.of(filter) + Weighted.of(projection);
+    return Weighted.ofRead(filter, projection);
   }
 
   /** Returns whether entry values must be read. A plain count of a table needs only headers. */
