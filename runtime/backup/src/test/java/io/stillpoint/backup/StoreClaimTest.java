@@ -65,11 +65,9 @@ class StoreClaimTest extends DeploymentsFixture {
     }
     Path elsewhere = Files.move(store, folder.resolve("unmounted"));
 
-    assertContains("is unavailable", health());
+    assertTrue(health().contains("is unavailable"), "[OPS-27/unmounted]");
     assertThrows(
-        AdminException.class,
-        () -> production.backups.create(ACCOUNT, "Music", "lost", 0),
-        "[OPS-27/unmounted]");
+        AdminException.class, () -> production.backups.create(ACCOUNT, "Music", "lost", 0));
     production.saver.run();
     assertContains("is unavailable", health());
     assertFalse(production.saver.isStoreUsable() || Files.exists(store));

@@ -47,13 +47,13 @@ final class AnyJsonParser implements ItemParser {
   private boolean inArray;
 
   /** Returns the parser for UTF-8 text, which is a {@link BatchParser} for a batch file. */
-  static ItemParser of(InputStream in, TableDefinition table, Runnable afterSkipping)
+  static ItemParser of(InputStream in, TableDefinition table, Runnable beforeRequest)
       throws IOException {
     BufferedInputStream buffered = new BufferedInputStream(in);
     String key = table.key().hash().name();
     try {
       if (JsonLayout.of(buffered) == JsonLayout.BATCH) {
-        return new BatchParser(buffered, table.name(), key, afterSkipping);
+        return new BatchParser(buffered, table.name(), key, beforeRequest);
       }
     } catch (JsonProcessingException e) {
       // The real pass reports the fault.

@@ -95,15 +95,30 @@ final class BackupMutants {
                 "displaces an owner that renews its token",
                 TESTS + "StoreRollbackTest#doesNotDisplaceLiveBranchUntilItStops",
                 "BKP-12/waits")
-            .edit(
-                "backup/recovery/StoreTakeover.java",
-                "!last.seen().stored().equals(forked.stored())",
-                "false"),
+            .edit("backup/config/StoreOwner.java", "stored.equals(silent)", "true"),
         Mutant.ofEngine(
                 "gives a known copy the store while the original is stopped",
                 TESTS + "StoreRollbackTest#restartedCopyStaysOutWhileOriginalIsStopped",
                 "BKP-12/waits")
-            .edit("backup/recovery/StoreTakeover.java", "!hasSeenRival(forked)", "true"),
+            .edit("backup/config/StoreOwner.java", "contested.get().equals(", "\"\".equals("),
+        Mutant.ofEngine(
+                "lets the check of one store count for another",
+                TESTS + "StoreClaimTest#checkOfOneStoreDoesNotCountForAnother",
+                "OPS-27/other-store")
+            .edit(
+                "backup/config/StoreOwner.java",
+                "last == null || !last.settings().equals(settings)",
+                "last == null"),
+        Mutant.ofEngine(
+                "takes a store that is not mounted for a new one",
+                TESTS + "StoreClaimTest#writesNothingWhileTheStoreIsNotMounted",
+                "OPS-27/unmounted")
+            .edit("backup/config/StoreOwner.java", "? Token.MISSING :", "? Token.UNCLAIMED :"),
+        Mutant.ofEngine(
+                "restores a table from the archive of a clone",
+                TESTS + "StoreClaimTest#restoresOwnDataFromStoreThatACloneHasWrittenTo",
+                "OPS-27/mixed")
+            .edit("backup/continuous/TableArchives.java", ".filter(this::isOwn)", ""),
         Mutant.ofEngine(
                 "deletes a backup of a lost timeline before recover",
                 TESTS + "StoreRollbackTest#keepsSurplusBackupOfLostTimelineUntilRecover",

@@ -37,7 +37,20 @@ final class TimelineMutants {
                 "lets a copy take over while the other server restarts",
                 TEST + "keepsRefusingCopyAtTheSameAddressWhileTheOtherServerRestarts",
                 "OPS-17/restart")
-            .edit(CHECK, "else if (contested || !unused) {", "else if (!unused) {"),
+            .edit(
+                CHECK,
+                "Activity.of(peers.hasSeenHeartbeat(),",
+                "Activity.of(peers.hasSeenHeartbeat() && !isUnusedByOthers(),"),
+        Mutant.ofEngine(
+                "forgets a possible clone along with its database",
+                CLONE + "staysIsolatedOnEmptyDatabaseThatReplacesTheClone",
+                "OPS-27/sticky")
+            .edit(CHECK, "guard.outside().code() == Code.POSSIBLE_CLONE", "false"),
+        Mutant.ofEngine(
+                "shares a database with the servers of another home",
+                CLONE + "noChoiceTakesDatabaseThatTheOriginalStillStamps",
+                "OPS-27/stranger")
+            .edit(CHECK, "|| target.admitted()", "|| true"),
         Mutant.ofEngine(
                 "believes a metadata store that is behind the witness",
                 TEST + "detectsRollbackOfHomeByItsOwnMarkAfterRestart",
