@@ -12,12 +12,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.Invoker;
+import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Permission;
+import io.stillpoint.plugins.SharedConfiguration;
 import io.stillpoint.server.audit.Actor;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("OPS-20")
 class GrantsTest {
   /** Lacks the services that commands need, so one that is allowed fails for that reason. */
-  private final TestShell shell = new TestShell();
+  private TestShell shell = new TestShell();
 
   @ParameterizedTest
   @ValueSource(
@@ -77,6 +81,30 @@ class GrantsTest {
       })
   void needsNoGrant(String line) {
     assertFalse(failure(line).contains("Permission denied"));
+  }
+
+  @ParameterizedTest
+  @Tag("BKP-14")
+  @ValueSource(
+      strings = {
+        "backup:list",
+        "archive:list",
+        "backup:restore nightly Copy",
+        "backup:restore Music Copy --time latest",
+        "backup:restore --all"
+      })
+  void readsOnlyTheSourcesThatTheServerAllows(String command) {
+    TestShell.Answer refuse =
+        arguments -> {
+          throw new AdminException("Not allowed: " + new TreeMap<>((Map<?, ?>) arguments[0]));
+        };
+    shell =
+        new TestShell(
+            TestShell.stub(SharedConfiguration.class, Map.of("requireAllowedRemotely", refuse)));
+    String line = command + " --source s3://b --source-setting store.secretKey=env:S";
+    assertEquals(
+        "Not allowed: {source=s3://b, store.secretKey=env:S}",
+        failure(line, READ_ITEMS, EDIT_ITEMS));
   }
 
   /** Runs a command as a remote administrator, and returns why it has failed. */

@@ -3,11 +3,13 @@ package io.stillpoint.console.backup;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.backup.admin.DisasterRecovery;
+import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
+import io.stillpoint.plugins.SharedConfiguration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,6 +30,7 @@ import picocli.CommandLine.Parameters;
     footer = {"  archive:list", "  archive:list Music --json"})
 public final class ArchiveList extends ReadOnlyCommand {
   @Reference volatile Optional<DisasterRecovery> disasterRecoveryService;
+  @Reference volatile Optional<SharedConfiguration> configurationService;
 
   @Parameters(
       arity = "0..1",
@@ -35,12 +38,14 @@ public final class ArchiveList extends ReadOnlyCommand {
       description = "Show only this table's archives.")
   @Nullable String table;
 
+  @Mixin SourceOption source;
   @Mixin OutputFormat output;
 
   @Override
   protected String execute() {
+    SourceStore from = source.resolve(invoker(), configurationService);
     return output.render(
-        require(disasterRecoveryService).archives().stream()
+        require(disasterRecoveryService).archives(from).stream()
             .filter(
                 archive ->
                     table == null

@@ -4,12 +4,14 @@ import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.backup.admin.BackupSummary;
 import io.stillpoint.backup.admin.Backups;
+import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
+import io.stillpoint.plugins.SharedConfiguration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -30,16 +32,19 @@ import picocli.CommandLine.Parameters;
     footer = {"  backup:list", "  backup:list Music --json"})
 public final class BackupList extends ReadOnlyCommand {
   @Reference volatile Optional<Backups> backupService;
+  @Reference volatile Optional<SharedConfiguration> configurationService;
 
   @Parameters(arity = "0..1", paramLabel = "TABLE", description = "Show only this table's backups.")
   @Nullable String table;
 
+  @Mixin SourceOption source;
   @Mixin OutputFormat output;
 
   @Override
   protected String execute() {
+    SourceStore from = source.resolve(invoker(), configurationService);
     return output.render(
-        require(backupService).list().stream()
+        require(backupService).list(from).stream()
             .filter(backup -> table == null || backup.table().equals(table))
             .toList(),
         BackupList::format);

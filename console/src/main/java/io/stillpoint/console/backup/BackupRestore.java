@@ -3,6 +3,7 @@ package io.stillpoint.console.backup;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.backup.admin.DisasterRecovery;
+import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
@@ -38,7 +39,8 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  backup:restore before-upgrade MusicCopy --on pg",
       "  backup:restore Music MusicCopy --time 2026-12-24T09:30:00Z",
-      "  backup:restore --all --master-key-file /safe/master.key --yes"
+      "  backup:restore --all --master-key-file /safe/master.key --yes",
+      "  backup:restore --all --source /mnt/production-backups --yes"
     })
 public final class BackupRestore extends JobCommand {
   /** Spares other restores the listing of all archives. */
@@ -84,6 +86,7 @@ public final class BackupRestore extends JobCommand {
 
   @Mixin AccountOption account;
   @Mixin RestoreAll all;
+  @Mixin SourceOption sourceStore;
 
   @Override
   protected boolean isReadOnly() {
@@ -110,6 +113,7 @@ public final class BackupRestore extends JobCommand {
                 configurationService, triggerService, roleService, jobService, all.declare),
             instance,
             Set.copyOf(sources),
+            sourceStore.resolve(invoker(), configurationService),
             this)
         : super.execute();
   }
@@ -123,23 +127,31 @@ public final class BackupRestore extends JobCommand {
     if (source == null || table == null) {
       throw wrongOperands();
     }
+    SourceStore from = sourceStore.resolve(invoker(), configurationService);
     return time == null
-        ? require(backupService).restore(source, table, instance)
-        : restoreToTime(account.unqualify(source), parseTime(time), table);
+        ? require(backupService).restore(source, table, instance, from)
+        : restoreToTime(account.unqualify(source), parseTime(time), table, from);
   }
 
-  private String restoreToTime(String source, @Nullable Instant time, String target) {
+  private String restoreToTime(
+      String source, @Nullable Instant time, String target, @Nullable SourceStore from) {
     DisasterRecovery recovery = require(disasterRecoveryService);
     if (ARCHIVE_ID.matcher(source).matches()) {
-      for (DisasterRecovery.Archive archive : recovery.archives()) {
+      for (DisasterRecovery.Archive archive : recovery.archives(from)) {
         if (archive.id().equals(source)) {
           return recovery.restoreToTime(
-              archive.account(), archive.table(), time, archive.id(), target, instance);
+              archive.account(), archive.table(), time, archive.id(), target, instance, from);
         }
       }
     }
     return recovery.restoreToTime(
-        account.id(), source, time, sources.isEmpty() ? null : sources.get(0), target, instance);
+        account.id(),
+        source,
+        time,
+        sources.isEmpty() ? null : sources.get(0),
+        target,
+        instance,
+        from);
   }
 
   private @Nullable Instant parseTime(String time) {

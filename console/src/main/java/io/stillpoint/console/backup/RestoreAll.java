@@ -7,6 +7,7 @@ import io.stillpoint.backup.admin.DisasterRecovery.Action;
 import io.stillpoint.backup.admin.DisasterRecovery.KeyStep;
 import io.stillpoint.backup.admin.DisasterRecovery.Plan;
 import io.stillpoint.backup.admin.DisasterRecovery.TableStep;
+import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.ProgressReporter;
@@ -100,6 +101,7 @@ final class RestoreAll {
       DeclarationRestore declarations,
       @Nullable String instance,
       Set<String> sources,
+      @Nullable SourceStore from,
       JobCommand command) {
     if (masterKey != null && !masterKey.isAbsolute()) {
       throw CommandException.usageError(
@@ -112,7 +114,8 @@ final class RestoreAll {
           "A trigger needs its restored table. Omit --no-wait or --declare.");
     }
     DisasterRecovery recovery = require(service);
-    var request = new DisasterRecovery.Request(deployment, instance, masterKey, deleted, sources);
+    var request =
+        new DisasterRecovery.Request(deployment, instance, masterKey, deleted, sources, from);
     Plan plan = recovery.plan(request);
     List<Declaration> pending = declarations.pending(plan);
     if (!pending.isEmpty()) {
@@ -121,7 +124,9 @@ final class RestoreAll {
     Report report = Report.of(plan, declarations, List.of());
     if (plan.tables().isEmpty() && plan.keys().isEmpty() && formatDeclarations(report).isEmpty()) {
       throw CommandException.failed(
-          "The backup store holds nothing to restore. Check store= in etc/io.stillpoint.backup.cfg.");
+          from != null
+              ? "The source " + from.location() + " has no complete backup or archive."
+              : "The backup store holds nothing to restore. Check store= in etc/io.stillpoint.backup.cfg.");
     }
     if (!confirmed) {
       return command.output.render(

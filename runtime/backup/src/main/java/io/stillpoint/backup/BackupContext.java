@@ -1,8 +1,10 @@
 package io.stillpoint.backup;
 
+import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.config.StoreOwner;
+import io.stillpoint.backup.continuous.Listing;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.ReadableStore;
@@ -53,6 +55,19 @@ public record BackupContext(
     return bucket == null
         ? stores.store(settings(job))
         : stores.bucket(job.table().account(), bucket);
+  }
+
+  /** Opens a source store. The error for an empty one is retryable, because it may be a mount. */
+  ReadableStore open(SourceStore source) {
+    ReadableStore store = stores.source(source);
+    if (Listing.isEmpty(store)) {
+      throw new BackupException(
+          "The source %s does not exist, or has no backups or archives. Check its location, and that every server can read it."
+              .formatted(source.location()),
+          true,
+          null);
+    }
+    return store;
   }
 
   private BackupSettings settings(BackupJob job) {

@@ -4,13 +4,16 @@ import static io.stillpoint.engine.codec.FieldType.TABLE_DEFINITION;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.enumOf;
 import static io.stillpoint.engine.codec.FieldType.mapOf;
+import static io.stillpoint.engine.codec.FieldType.objectOf;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Job;
+import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.DeletableFolder;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.codec.FieldType;
+import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.format.table.TableDefinition;
@@ -34,9 +37,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the request time in milliseconds and a random suffix, as in DynamoDB's ARNs
  * @param table the table that is read or created
+ * @param sourceStore the store that a restore reads, or null for the configured one
  */
 public record BackupJob(
-    String id, Kind kind, TableDefinition table, Map<Parameter, String> parameters) {
+    String id,
+    Kind kind,
+    TableDefinition table,
+    Map<Parameter, String> parameters,
+    @Nullable SourceStore sourceStore) {
+  /** No configured store has this location, because of its colon. */
+  private static final String NO_STORE = "--source: needs a newer server";
+
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private static final FieldType<Map<Parameter, String>> PARAMETERS =
@@ -46,6 +57,12 @@ public record BackupJob(
               stored -> withKeys(stored, Parameter::valueOf),
               parameters -> withKeys(parameters, Parameter::name));
 
+  private static final Layout<SourceStore> SOURCE_STORE =
+      fields ->
+          new SourceStore(
+              fields.required("location", TEXT, SourceStore::location),
+              fields.required("settings", mapOf(TEXT), SourceStore::settings));
+
   static final RecordCodec<BackupJob> CODEC =
       RecordCodec.json(
           "backup job",
@@ -54,7 +71,8 @@ public record BackupJob(
                   fields.required("id", TEXT, BackupJob::id),
                   fields.required("kind", enumOf(Kind.class), BackupJob::kind),
                   fields.required("table", TABLE_DEFINITION, BackupJob::table),
-                  fields.required("parameters", PARAMETERS, BackupJob::parameters)));
+                  fields.required("parameters", PARAMETERS, BackupJob::parameters),
+                  fields.optional("sourceStore", objectOf(SOURCE_STORE), BackupJob::sourceStore)));
 
   /** What a job does. The constant names are stored. */
   public enum Kind {
@@ -103,7 +121,7 @@ public record BackupJob(
     FORMAT,
     /** The limit in items per second, if it differs from the configured one. */
     RATE,
-    /** Present if a verification includes the recovery archive. */
+    /** Present if a verification includes the recovery archive. With a source store, the SOURCE. */
     ARCHIVE,
     /** Present if a verification repairs derived entries. */
     REPAIR,
@@ -119,6 +137,10 @@ public record BackupJob(
 
   public BackupJob {
     parameters = Map.copyOf(parameters);
+  }
+
+  BackupJob(String id, Kind kind, TableDefinition table, Map<Parameter, String> parameters) {
+    this(id, kind, table, parameters, null);
   }
 
   /** Creates a request with a random ID. */
@@ -140,7 +162,23 @@ public record BackupJob(
     if (value != null) {
       changed.put(name, value);
     }
-    return new BackupJob(id, kind, table, changed);
+    return new BackupJob(id, kind, table, changed, sourceStore);
+  }
+
+  /**
+   * Returns a restore that reads its FOLDER or SOURCE from another store. Null changes nothing.
+   *
+   * <p>A server of 0.1.0 ignores that store, and must not read its own instead. It refuses a STORE
+   * that is not its own, but only in a job without a SOURCE.
+   */
+  public BackupJob from(@Nullable SourceStore store) {
+    if (store == null) {
+      return this;
+    }
+    Map<Parameter, String> changed = new HashMap<>(parameters);
+    changed.put(Parameter.STORE, NO_STORE);
+    String archive = changed.remove(Parameter.SOURCE);
+    return new BackupJob(id, kind, table, changed, store).with(Parameter.ARCHIVE, archive);
   }
 
   /** Returns a parameter, or null if it is absent. */
@@ -238,16 +276,26 @@ public record BackupJob(
     return new SensitiveRecord("deletion/" + content.sha256().hex(), content.utf8());
   }
 
-  /** Returns what an import must have signed. The configuration defines stores and buckets. */
+  /**
+   * Returns what must be signed, if the job reads a place that the configuration does not define.
+   */
   Optional<SensitiveRecord> sensitivePart() {
     String path = get(Parameter.PATH);
-    if (path == null) {
+    if (path == null && sourceStore == null) {
       return Optional.empty();
     }
     JsonWriter out = new JsonWriter().object().member("account", table.account());
     out.member("table", table.name()).member("tableId", table.id().toString());
     out.member("path", path).member("format", get(Parameter.FORMAT));
-    return Optional.of(new SensitiveRecord("import/" + id, out.endObject().toBytes().utf8()));
+    if (sourceStore != null) {
+      out.member("kind", kind.label()).member("source", sourceStore.location());
+      out.member("folder", get(Parameter.FOLDER)).member("archive", get(Parameter.ARCHIVE));
+      out.name("settings").object();
+      sourceStore.settings().forEach(out::member);
+      out.endObject();
+    }
+    String key = (sourceStore == null ? "import/" : "restore/") + id;
+    return Optional.of(new SensitiveRecord(key, out.endObject().toBytes().utf8()));
   }
 
   Bytes encode() {

@@ -48,7 +48,8 @@ record BackupJobKind(
             new JobSigning.Unsigned(
                 "It deletes only what no manifest lists, in " + job.deletableFolder().path());
         case IMPORT -> new JobSigning.CheckedByHandler("The local path, if there is one.");
-        case RESTORE, VERIFY -> new JobSigning.Unsigned("It only reads the configured store.");
+        case RESTORE -> new JobSigning.CheckedByHandler("The source store, if there is one.");
+        case VERIFY -> new JobSigning.Unsigned("It only reads the configured store.");
       };
     } catch (BackupException invalidFolder) {
       return new JobSigning.Refused(

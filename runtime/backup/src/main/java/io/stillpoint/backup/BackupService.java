@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupJob.Kind;
 import io.stillpoint.backup.BackupJob.Parameter;
+import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.config.StoreOwner;
@@ -56,6 +57,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -220,6 +222,11 @@ public final class BackupService implements AutoCloseable {
 
   public BackupStores stores() {
     return context.stores();
+  }
+
+  /** Returns a source store, which must not be empty, or the configured store for null. */
+  public ReadableStore store(@Nullable SourceStore source) {
+    return source == null ? stores().store() : context.open(source);
   }
 
   public StoreOwner owner() {
@@ -513,7 +520,9 @@ public final class BackupService implements AutoCloseable {
   }
 
   private BackupJob prepare(BackupJob request) {
-    if (request.kind() == Kind.EXPORT) {
+    if (request.sourceStore() != null) {
+      return request.with(Parameter.REGION, context.host().region());
+    } else if (request.kind() == Kind.EXPORT) {
       context.store(request);
       ReadableStore.requireInside(request.requireFolder());
       return withLocation(request).with(Parameter.DEPLOYMENT, deployment());

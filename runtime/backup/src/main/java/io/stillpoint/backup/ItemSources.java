@@ -34,10 +34,17 @@ final class ItemSources {
     if (job.kind() == BackupJob.Kind.IMPORT) {
       return openImport(job);
     }
+    if (job.sourceStore() != null) {
+      ReadableStore store = context.open(job.sourceStore());
+      String archive = job.get(Parameter.ARCHIVE);
+      return archive == null
+          ? openBackup(store, job.requireFolder())
+          : archives.open(store, archive);
+    }
     if (job.get(Parameter.SOURCE) == null) {
       return openBackup(context.store(job), job.requireFolder());
     }
-    return archives.open(job.require(Parameter.SOURCE));
+    return archives.open(context.stores().store(), job.require(Parameter.SOURCE));
   }
 
   /**
@@ -71,14 +78,14 @@ final class ItemSources {
       throw new BackupException(
           "The archive of table '" + job.table().name() + "' has ended before " + time + ".");
     }
-    return window.map(found -> archives.open(found.source(time)));
+    return window.map(found -> archives.open(context.stores().store(), found.source(time)));
   }
 
   /** Opens a backup. A system backup has no data files: its marker names a time in an archive. */
   ItemSource openBackup(ReadableStore store, String folder) {
     BackupReader reader = BackupReader.of(store, folder);
     BackupInfo info = reader.manifest().info();
-    return info.isSystem() ? archives.open(info.requireOrigin().marker()) : reader;
+    return info.isSystem() ? archives.open(store, info.requireOrigin().marker()) : reader;
   }
 
   private ItemSource openImport(BackupJob job) {

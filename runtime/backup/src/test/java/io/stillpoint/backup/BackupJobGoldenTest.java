@@ -3,10 +3,12 @@ package io.stillpoint.backup;
 import static io.stillpoint.engine.codec.Golden.TABLE;
 import static io.stillpoint.engine.codec.Golden.TABLE_ID;
 import static io.stillpoint.engine.codec.Golden.assertSameBytes;
+import static io.stillpoint.engine.codec.Golden.assertSameFields;
 import static io.stillpoint.engine.codec.Golden.day;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.backup.files.SourceCursor.Checkpoint;
 import io.stillpoint.backup.verify.ScanPosition;
 import io.stillpoint.backup.verify.Verification;
@@ -53,6 +55,22 @@ class BackupJobGoldenTest {
   @Test
   void request() {
     assertSameBytes("backup-request.json", IMPORT, BackupJob.CODEC);
+  }
+
+  /** A server of 0.1.0 refuses the STORE, unless there is a SOURCE. */
+  @Test
+  void restoreFromSourceStore() {
+    BackupJob job =
+        new BackupJob(IMPORT.id(), BackupJob.Kind.RESTORE, TABLE, Map.of())
+            .with(BackupJob.Parameter.SOURCE, "time and folder")
+            .from(
+                new SourceStore(
+                    "s3://bucket/prefix",
+                    Map.of("store.accessKey", "id", "store.secretKey", "env:SECRET")));
+    assertSameFields("source-restore-request.json", job, BackupJob.CODEC);
+    assertEquals(
+        new SensitiveRecord("restore/" + job.id(), Golden.read("signed-restore.json").utf8()),
+        job.sensitivePart().orElseThrow());
   }
 
   @Test

@@ -110,7 +110,7 @@ class DeletedTableRecoveryTest extends BackupFixture {
         Duration.ofSeconds(1),
         () ->
             !server.client.ok("ListBackups", SYSTEM).contains(arn)
-                && server.service.continuous().list().isEmpty());
+                && server.recovery.archives().isEmpty());
   }
 
   /** Tables that are deleted in parallel often end in the same millisecond. */

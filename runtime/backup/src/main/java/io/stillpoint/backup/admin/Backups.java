@@ -44,7 +44,12 @@ public interface Backups {
   String create(String account, String table, String name, long rate);
 
   /** Returns all backups, oldest first. */
-  List<BackupSummary> list();
+  default List<BackupSummary> list() {
+    return list(null);
+  }
+
+  /** Returns the complete backups of a source store, or for null those of {@link #list()}. */
+  List<BackupSummary> list(@Nullable SourceStore from);
 
   /**
    * Checks every checksum of a backup and parses every item.
@@ -57,7 +62,13 @@ public interface Backups {
    * Starts restoring a backup to a new table of the backup's account. A null instance selects the
    * configured placement.
    */
-  String restore(String backup, String table, @Nullable String instance);
+  default String restore(String backup, String table, @Nullable String instance) {
+    return restore(backup, table, instance, null);
+  }
+
+  /** Restores a backup of a source store, or for null of the configured store. */
+  String restore(
+      String backup, String table, @Nullable String instance, @Nullable SourceStore from);
 
   /** Deletes a backup. A job removes its files. */
   void delete(String backup);

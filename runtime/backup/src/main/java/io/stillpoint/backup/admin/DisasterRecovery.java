@@ -43,13 +43,25 @@ public interface DisasterRecovery {
    * @param unlisted whether to include the tables that the deployment did not have at its last save
    * @param sources the IDs of the backups and archives that the operator has chosen, at most one
    *     for each table name
+   * @param from the store to read; null for the configured one
    */
   record Request(
       @Nullable String deployment,
       @Nullable String instance,
       @Nullable Path masterKey,
       boolean unlisted,
-      Set<String> sources) {
+      Set<String> sources,
+      @Nullable SourceStore from) {
+    /** Creates a request that reads the configured store. */
+    public Request(
+        @Nullable String deployment,
+        @Nullable String instance,
+        @Nullable Path masterKey,
+        boolean unlisted,
+        Set<String> sources) {
+      this(deployment, instance, masterKey, unlisted, sources, null);
+    }
+
     /** Creates a request that chooses no source. */
     public Request(
         @Nullable String deployment,
@@ -125,7 +137,12 @@ public interface DisasterRecovery {
       Optional<String> problem) {}
 
   /** Returns the archives of all accounts, including those of deleted tables. */
-  List<Archive> archives();
+  default List<Archive> archives() {
+    return archives(null);
+  }
+
+  /** Returns the archives of a source store, or for null of the configured store. */
+  List<Archive> archives(@Nullable SourceStore from);
 
   /** Returns the archives of all tables that have had a name, oldest first. */
   List<Archive> archives(String account, String table);
@@ -140,13 +157,25 @@ public interface DisasterRecovery {
    * @param archive the ID of the archive to use; null for that of the table's current history
    * @param instance null for the configured placement
    */
+  default String restoreToTime(
+      String account,
+      String table,
+      @Nullable Instant time,
+      @Nullable String archive,
+      String target,
+      @Nullable String instance) {
+    return restoreToTime(account, table, time, archive, target, instance, null);
+  }
+
+  /** Restores from an archive of a source store, or for null of the configured store. */
   String restoreToTime(
       String account,
       String table,
       @Nullable Instant time,
       @Nullable String archive,
       String target,
-      @Nullable String instance);
+      @Nullable String instance,
+      @Nullable SourceStore from);
 
   /** Compares the store with this server, and changes nothing. */
   default Plan plan(Request request) {

@@ -3,6 +3,7 @@ package io.stillpoint.backup.config;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.DirectoryStore;
@@ -12,11 +13,13 @@ import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.backend.OptionalBundle;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.server.config.BackupKeys;
 import io.stillpoint.server.config.ConfigurationProperties;
 import io.stillpoint.server.config.ConfigurationTracker;
 import io.stillpoint.server.config.Development;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -208,9 +211,32 @@ public final class BackupStores {
     return configured;
   }
 
+  /** Returns a store that an operator has named for one command, without accessing it. */
+  public ReadableStore source(SourceStore source) {
+    Map<String, String> values = new HashMap<>(source.settings());
+    values.put(BackupKeys.STORE, source.location());
+    try {
+      BackupSettings parsed = BackupSettings.of(values, dataFolder);
+      // The value of an ignored key is not validated, and could put a secret into the job.
+      Optional<String> ignored = parsed.ignoredKeys(values);
+      if (parsed.store().isPrivate() || ignored.isPresent()) {
+        throw new IllegalArgumentException(
+            ignored.orElse("Give an absolute directory or s3://BUCKET/PREFIX."));
+      }
+      return new EncryptedStore(
+          open(parsed.store()),
+          parsed.encryptionKeys(),
+          parsed.allowUnencrypted(),
+          "a --source-setting");
+    } catch (IllegalArgumentException e) {
+      throw new BackupException("The source is invalid: " + Throwables.message(e));
+    }
+  }
+
   /** Only {@link StoreOwner} may pass the result on. */
   BackupStore open(BackupSettings from) {
-    return new EncryptedStore(open(from.store()), from.encryptionKeys(), from.allowUnencrypted());
+    return new EncryptedStore(
+        open(from.store()), from.encryptionKeys(), from.allowUnencrypted(), BackupSettings.FILE);
   }
 
   /** Returns a bucket that the operator has opened to an account. */

@@ -30,8 +30,10 @@ import java.util.function.Supplier;
  *
  * @param secrets the first encrypts, and all decrypt; empty to write plain objects
  * @param allowUnencrypted whether to read plain objects although there are secrets
+ * @param configuredIn where an operator corrects these settings, for error messages
  */
-record EncryptedStore(BackupStore store, List<SecretReference> secrets, boolean allowUnencrypted)
+record EncryptedStore(
+    BackupStore store, List<SecretReference> secrets, boolean allowUnencrypted, String configuredIn)
     implements BackupStore {
   static final int SEGMENT_BYTES = 1 << 16;
 
@@ -111,7 +113,7 @@ record EncryptedStore(BackupStore store, List<SecretReference> secrets, boolean 
             ? "The file %s is encrypted, but no key is configured. Set %s"
             : "The file %s is encrypted with another key. Add that key to %s";
     return secrets.stream()
-        .map(EncryptedStore::read)
+        .map(this::read)
         .filter(secret -> fingerprint(secret).equals(fingerprint))
         .findFirst()
         .orElseThrow(
@@ -120,7 +122,7 @@ record EncryptedStore(BackupStore store, List<SecretReference> secrets, boolean 
                     problem.formatted(key + SUFFIX, BackupSettings.ENCRYPTION_KEYS.key())));
   }
 
-  private static Bytes read(SecretReference reference) {
+  private Bytes read(SecretReference reference) {
     try {
       String text = Objects.requireNonNullElse(reference.resolve(), "").strip();
       if (text.length() < MIN_SECRET_LENGTH) {
@@ -153,8 +155,8 @@ record EncryptedStore(BackupStore store, List<SecretReference> secrets, boolean 
             .formatted(key + SUFFIX));
   }
 
-  private static BackupException misconfigured(String problem) {
-    return new BackupException(problem + " in " + BackupSettings.FILE + ".", true, null);
+  private BackupException misconfigured(String problem) {
+    return new BackupException(problem + " in " + configuredIn + ".", true, null);
   }
 
   @Override

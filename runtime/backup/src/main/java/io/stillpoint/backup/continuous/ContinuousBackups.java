@@ -185,6 +185,17 @@ public final class ContinuousBackups implements AutoCloseable {
     return archives(listing, List.of()).withoutDisabled(existing);
   }
 
+  /**
+   * Like {@link #archives(String, String)}, for a source store. This server's tables do not count.
+   */
+  public TableArchives archives(ReadableStore source, String account, String table) {
+    return new TableArchives(
+        Listing.archives(source, account, table),
+        Resolver.ofSourceStore(SavedState.loadAllIntact(source)),
+        Set.of(),
+        clock.instant());
+  }
+
   private TableArchives archives(Listing<Archive> listing, List<SavedState> states) {
     Stream<TablePoller.Status<Archiver>> archivers =
         listing.sources().stream().flatMap(archive -> poller.status(archive.table().id()).stream());
@@ -243,11 +254,11 @@ public final class ContinuousBackups implements AutoCloseable {
    *
    * @throws BackupException if the store fails
    */
-  public List<Stored> list() {
-    return describe(Listing.archives(stores.store()));
+  public List<Stored> list(ReadableStore store) {
+    return describe(Listing.archives(store));
   }
 
-  /** Like {@link #list()}, but only for the tables that have had a name. */
+  /** Like {@link #list(ReadableStore)}, for the configured store and one table name. */
   public List<Stored> list(String account, String table) {
     return describe(Listing.archives(stores.store(), account, table));
   }
@@ -327,9 +338,9 @@ public final class ContinuousBackups implements AutoCloseable {
   }
 
   /** Opens the items that a {@link RecoveryWindow#source} names. Blocks. */
-  public ItemSource open(String argument) {
+  public ItemSource open(ReadableStore store, String argument) {
     ArchiveTime source = ArchiveTime.CODEC.decode(Bytes.utf8(argument));
-    return new PointInTimeSource(stores.store(), source.folder(), source.time());
+    return new PointInTimeSource(store, source.folder(), source.time());
   }
 
   /** Returns the state of each table with point-in-time recovery. Does not block. */

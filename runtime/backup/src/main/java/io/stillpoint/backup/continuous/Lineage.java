@@ -10,6 +10,9 @@ import java.util.Set;
  *     of its home
  */
 public record Lineage(String deployment, Set<String> predecessors) {
+  /** The lineage of a reader that has written nothing to the store. */
+  public static final Lineage NONE = new Lineage("(none)", Set.of());
+
   public boolean includes(RestoreSource source) {
     return deployment.equals(source.deployment()) || predecessors.contains(source.deployment());
   }

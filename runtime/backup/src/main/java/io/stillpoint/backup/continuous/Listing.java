@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -23,6 +24,18 @@ public record Listing<S extends RestoreSource>(List<S> sources, List<Damaged> da
   /** Reads all backups and archives. */
   public static Listing<RestoreSource> all(ReadableStore store) {
     return join(backups(store, store.folders(BackupInfo.ROOT, 3)), archives(store));
+  }
+
+  /** Returns whether a store has no folder of any backup or archive. */
+  public static boolean isEmpty(ReadableStore store) {
+    return store.folders(BackupInfo.ROOT).isEmpty() && store.folders(Archive.ROOT).isEmpty();
+  }
+
+  /** Describes the complete backups with an intact manifest, including the system backups. */
+  public static List<BackupInfo> describeBackups(ReadableStore store) {
+    return backups(store, store.folders(BackupInfo.ROOT, 3), info -> true).sources.stream()
+        .map(RestoreSource.Backup::info)
+        .toList();
   }
 
   /** Reads the backups and archives of all tables that have had a name. */
@@ -57,12 +70,17 @@ public record Listing<S extends RestoreSource>(List<S> sources, List<Damaged> da
 
   /** Leaves out the system backups, which only refer to archives. */
   private static Listing<RestoreSource.Backup> backups(ReadableStore store, List<String> folders) {
+    return backups(store, folders, info -> !info.isSystem());
+  }
+
+  private static Listing<RestoreSource.Backup> backups(
+      ReadableStore store, List<String> folders, Predicate<BackupInfo> filter) {
     return read(
         folders,
         folder ->
             Manifest.read(store, folder + Manifest.FILE)
                 .map(Manifest::info)
-                .filter(info -> !info.isSystem())
+                .filter(filter)
                 .map(info -> new RestoreSource.Backup(folder, info)));
   }
 

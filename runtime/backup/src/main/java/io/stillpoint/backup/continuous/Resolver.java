@@ -2,6 +2,7 @@ package io.stillpoint.backup.continuous;
 
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.files.Position;
+import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.format.table.ChangeLogSettings;
 import java.util.Collection;
@@ -26,6 +27,11 @@ public final class Resolver {
   Resolver(Set<String> abandonedTimelines, Supplier<Lineage> own) {
     this.abandonedTimelines = abandonedTimelines;
     this.own = own;
+  }
+
+  /** Returns a resolver that knows only a store's saved states, and takes no source for its own. */
+  public static Resolver ofSourceStore(List<SavedState> states) {
+    return new Resolver(SavedState.abandonedIn(states), () -> Lineage.NONE);
   }
 
   /** Returns the sources that belong to a table. */

@@ -2,6 +2,7 @@ package io.stillpoint.backup.recovery;
 
 import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.admin.DisasterRecovery;
+import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.backup.continuous.ContinuousBackups;
 import io.stillpoint.backup.continuous.RecoveryWindow;
 import io.stillpoint.backup.continuous.SourceFolder;
@@ -64,8 +65,8 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
   }
 
   @Override
-  public List<DisasterRecovery.Archive> archives() {
-    return readArchives(service.continuous()::list);
+  public List<DisasterRecovery.Archive> archives(@Nullable SourceStore from) {
+    return readArchives(() -> service.continuous().list(service.store(from)));
   }
 
   @Override
@@ -107,7 +108,8 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
       @Nullable Instant time,
       @Nullable String archive,
       String target,
-      @Nullable String instance) {
+      @Nullable String instance,
+      @Nullable SourceStore from) {
     return AdminErrors.translate(
         "job:list",
         () -> {
@@ -118,6 +120,7 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
                   request,
                   archive,
                   instance,
+                  from,
                   CallContext.forBackground(account, TableData.defaultDeadline()))
               .id();
         });
@@ -159,15 +162,19 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
 
   private List<KeyStep> recoverKeys(SourceSelector selector, Request request, Mode mode) {
     Map<String, String> rows = selector.state().map(SavedState::keys).orElse(Map.of());
+    // A staging deployment takes production's tables, and need not have its master key.
+    Action unrestorable =
+        request.from() != null && request.masterKey() == null ? Action.SKIP : Action.BLOCKED;
     return keys
         .restore(rows, selector.revokedKeys(), request.masterKey(), mode == Mode.APPLY)
         .entrySet()
         .stream()
-        .map(key -> keyStep(key.getKey(), key.getValue(), mode))
+        .map(key -> keyStep(key.getKey(), key.getValue(), mode, unrestorable))
         .toList();
   }
 
-  private static KeyStep keyStep(String name, KeyRecovery.Outcome outcome, Mode mode) {
+  private static KeyStep keyStep(
+      String name, KeyRecovery.Outcome outcome, Mode mode, Action unrestorable) {
     return switch (outcome) {
       case RESTORE ->
           new KeyStep(
@@ -183,13 +190,11 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
           new KeyStep(name, Action.SKIP, Optional.of("The server runs with --no-auth."));
       case NAME_TAKEN ->
           new KeyStep(
-              name,
-              Action.BLOCKED,
-              Optional.of("Another key has this name. Revoke that one first."));
+              name, unrestorable, Optional.of("Another key has this name. Revoke that one first."));
       case NEEDS_MASTER_KEY ->
           new KeyStep(
               name,
-              Action.BLOCKED,
+              unrestorable,
               Optional.of(
                   "Give its master key with --master-key-file. A server without keys accepts unsigned requests."));
     };

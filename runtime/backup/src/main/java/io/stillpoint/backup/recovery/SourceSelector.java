@@ -9,6 +9,7 @@ import io.stillpoint.backup.continuous.Resolver;
 import io.stillpoint.backup.continuous.RestoreSource;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.deployment.signed.Withdrawal;
@@ -53,6 +54,9 @@ final class SourceSelector {
   private final Deployments deployments;
   private final boolean includeDeleted;
 
+  /** False for a source store, about which this server's tables and history say nothing. */
+  private final boolean ownStore;
+
   /** The state of the deployment to recover, or null if the store has none that applies. */
   private final @Nullable SavedState state;
 
@@ -67,22 +71,31 @@ final class SourceSelector {
   SourceSelector(BackupService service, FeatureHost host, DisasterRecovery.Request request) {
     this.service = service;
     includeDeleted = request.unlisted();
-    SavedState.All saved = SavedState.loadAll(service.stores().store());
+    ownStore = request.from() == null;
+    ReadableStore store = service.store(request.from());
+    SavedState.All saved = SavedState.loadAll(store);
     List<SavedState> states = saved.readable();
-    deployments = new Deployments(states, saved.later(), service.deployment());
+    deployments =
+        new Deployments(
+            states, saved.later(), ownStore ? service.deployment() : Lineage.NONE.deployment());
     state = deployments.select(request).orElse(null);
     for (SavedState other : deployments.others()) {
       other.tables().forEach(table -> listedTables.add(table.id()));
     }
-    listing = Listing.all(service.stores().store());
+    listing = Listing.all(store);
     // A deployment that has got a new ID, or has a clone, shares its tables with another state.
     listing.sources().stream()
         .filter(this::isOfSelectedDeployment)
         .forEach(source -> listedTables.remove(source.table().id()));
-    host.registrations().forEach(row -> listedTables.add(row.table()));
-    resolver = service.continuous().resolver(states);
-    supersededTimelines =
-        service.continuous().timelines().superseded(SavedState.supersededIn(states));
+    if (ownStore) {
+      host.registrations().forEach(row -> listedTables.add(row.table()));
+      resolver = service.continuous().resolver(states);
+      supersededTimelines =
+          service.continuous().timelines().superseded(SavedState.supersededIn(states));
+    } else {
+      resolver = Resolver.ofSourceStore(states);
+      supersededTimelines = SavedState.supersededIn(states);
+    }
     request.sources().forEach(this::addOperatorsChoice);
   }
 
@@ -298,7 +311,7 @@ final class SourceSelector {
 
   /** Returns whether this deployment has recovered a table before, and no repetition is wanted. */
   boolean wasRecoveredBefore(RestoreSource source) {
-    return !includeDeleted && service.wasRecovered(source.table().id());
+    return ownStore && !includeDeleted && service.wasRecovered(source.table().id());
   }
 
   /** Returns whether the last archive of a source's table can restore it. */

@@ -85,7 +85,11 @@ final class TableRecovery {
   private TableStep decide(Mode mode) {
     TableInfo existing = findExisting();
     SavedState.Table saved = choice.saved();
-    if (existing != null && saved != null && existing.definition().id().equals(saved.id())) {
+    boolean ownStore = context.request().from() == null;
+    if (ownStore
+        && existing != null
+        && saved != null
+        && existing.definition().id().equals(saved.id())) {
       // This deployment's own state lists a recovered table within seconds.
       return isBeingRecovered(existing)
           ? describeRecovered(existing)
@@ -202,7 +206,8 @@ final class TableRecovery {
     }
     BackupJob job =
         withSource(context.service().newJob(BackupJob.Kind.RESTORE, table), source)
-            .with(BackupJob.Parameter.SETTINGS, TableDocument.encode(definition).utf8());
+            .with(BackupJob.Parameter.SETTINGS, TableDocument.encode(definition).utf8())
+            .from(context.request().from());
     jobId = context.operations().startRestore(job, instance).id();
     return step(Action.RESTORING, notes);
   }

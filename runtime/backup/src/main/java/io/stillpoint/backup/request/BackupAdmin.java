@@ -9,7 +9,9 @@ import io.stillpoint.backup.BackupJob.Parameter;
 import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.admin.BackupSummary;
 import io.stillpoint.backup.admin.Backups;
+import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.backup.config.BackupSettings;
+import io.stillpoint.backup.continuous.Listing;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.store.BackupException;
@@ -90,18 +92,26 @@ public final class BackupAdmin implements Backups {
   }
 
   @Override
-  public List<BackupSummary> list() {
+  public List<BackupSummary> list(@Nullable SourceStore from) {
     return run(
         () ->
-            service.catalog().list().stream()
+            backups(from).stream()
                 .map(BackupAdmin::summarize)
                 .sorted(Comparator.comparing(BackupSummary::time))
                 .toList());
   }
 
+  private List<Backup> backups(@Nullable SourceStore from) {
+    return from == null
+        ? service.catalog().list()
+        : Listing.describeBackups(service.store(from)).stream()
+            .map(info -> new Backup(info, BackupCatalog.State.AVAILABLE))
+            .toList();
+  }
+
   @Override
   public BackupSummary verify(String backup, Consumer<Progress> progress) {
-    Backup found = run(() -> findAvailable(backup));
+    Backup found = run(() -> findAvailable(backup, null));
     TableDefinition table = found.info().table();
     var subject =
         new LocalJob.Subject("check", "Verification of a backup", table.account(), table.name());
@@ -144,8 +154,10 @@ public final class BackupAdmin implements Backups {
   }
 
   @Override
-  public String restore(String backup, String table, @Nullable String instance) {
-    return run(() -> operations.restore(findAvailable(backup), target(table), instance).id());
+  public String restore(
+      String backup, String table, @Nullable String instance, @Nullable SourceStore from) {
+    return run(
+        () -> operations.restore(findAvailable(backup, from), target(table), instance, from).id());
   }
 
   public static RestoreTarget target(String table) {
@@ -156,7 +168,7 @@ public final class BackupAdmin implements Backups {
   public void delete(String backup) {
     run(
         () -> {
-          service.delete(findAvailable(backup).info());
+          service.delete(findAvailable(backup, null).info());
           return null;
         });
   }
@@ -224,9 +236,9 @@ public final class BackupAdmin implements Backups {
     }
   }
 
-  private Backup findAvailable(String backup) {
+  private Backup findAvailable(String backup, @Nullable SourceStore from) {
     List<Backup> found =
-        service.catalog().list().stream()
+        backups(from).stream()
             .filter(
                 each ->
                     List.of(each.info().id(), each.info().arn(), each.info().name())

@@ -8,6 +8,7 @@ import io.stillpoint.backup.BackupJob.Kind;
 import io.stillpoint.backup.BackupJob.Parameter;
 import io.stillpoint.backup.BackupQueue;
 import io.stillpoint.backup.BackupService;
+import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.backup.continuous.RecoveryWindow;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.engine.admin.Problem;
@@ -191,7 +192,7 @@ public final class BackupOperations {
     RestoreTableToPointInTime request = RestoreTableToPointInTime.from(json);
     return Call.control(
         restoring(Access.table("RestoreTableToPointInTime", request.source()), request.target()),
-        context -> describeRestored(restore(request, null, null, context)));
+        context -> describeRestored(restore(request, null, null, null, context)));
   }
 
   /**
@@ -199,18 +200,23 @@ public final class BackupOperations {
    *
    * @param archive the ID of the archive that an operator has chosen, or null
    * @param instance null for the configured placement
+   * @param from null for the configured store
    */
   public BackupJob restore(
       RestoreTableToPointInTime request,
       @Nullable String archive,
       @Nullable String instance,
+      @Nullable SourceStore from,
       CallContext context) {
-    RecoveryWindow window = continuous.forRestore(request, archive, context);
+    RecoveryWindow window =
+        from == null
+            ? continuous.forRestore(request, archive, context)
+            : continuous.forRestore(request, archive, context.account(), from);
     Instant time = Objects.requireNonNullElse(request.time(), window.latest());
     String arn = new JsonFields(tables.describe(window.table())).text("TableArn");
     BackupJob job =
         planRestore(window.table(), request.target(), new RestoreSummary("", arn, time));
-    return startRestore(job.with(Parameter.SOURCE, window.source(time)), instance);
+    return startRestore(job.with(Parameter.SOURCE, window.source(time)).from(from), instance);
   }
 
   private Call restoreTable(Caller caller, Json.Obj json) {
@@ -218,13 +224,15 @@ public final class BackupOperations {
     ResourceArn arn = ResourceArn.from(json, "Backup");
     return Call.control(
         restoring(Access.resource("RestoreTableFromBackup", arn), target),
-        context -> describeRestored(restore(find(caller, arn), target, null)));
+        context -> describeRestored(restore(find(caller, arn), target, null, null)));
   }
 
   /**
-   * Starts restoring a backup in its own account. A null instance selects the configured placement.
+   * Starts restoring a backup in its own account. A null instance selects the configured placement,
+   * and a null source the configured store.
    */
-  public BackupJob restore(Backup backup, RestoreTarget target, @Nullable String instance) {
+  public BackupJob restore(
+      Backup backup, RestoreTarget target, @Nullable String instance, @Nullable SourceStore from) {
     BackupInfo info = backup.info();
     if (backup.state() != BackupCatalog.State.AVAILABLE) {
       throw new ServiceException(ErrorType.BACKUP_IN_USE, "Backup is being created: " + info.arn());
@@ -234,7 +242,8 @@ public final class BackupOperations {
                 info.table(),
                 target,
                 new RestoreSummary(info.arn(), info.tableArn(), info.requireOrigin().time()))
-            .with(Parameter.FOLDER, info.folder()),
+            .with(Parameter.FOLDER, info.folder())
+            .from(from),
         instance);
   }
 

@@ -5,6 +5,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupService;
+import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.backup.continuous.RecoveryWindow;
 import io.stillpoint.backup.continuous.TableArchives;
 import io.stillpoint.backup.store.BackupException;
@@ -236,6 +237,20 @@ final class ContinuousBackupOperations {
       service.continuous().requireCurrent(archives, window);
     }
     return window;
+  }
+
+  /** Like the other {@code forRestore}, for a source store. This server's tables do not count. */
+  RecoveryWindow forRestore(
+      RestoreTableToPointInTime request,
+      @Nullable String archive,
+      String account,
+      SourceStore from) {
+    String name = request.source().name();
+    Instant time = request.time();
+    TableArchives archives = service.continuous().archives(service.store(from), account, name);
+    return (archive == null ? archives.ofLastTable(time, null) : archives.ofArchive(archive, time))
+        .orElseThrow(
+            () -> notRestorable(archives.windows(), name, time, ErrorType.INVALID_RESTORE_TIME));
   }
 
   /** While a table has the name, only an explicit time can refer to an earlier one. */

@@ -1,6 +1,7 @@
 package io.stillpoint.backup.continuous;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.backup.files.Position;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.ReadableStore;
 
@@ -35,6 +36,24 @@ public final class TestArchives {
     from.list(Archive.ROOT).forEach(file -> to.put(file.key(), from.get(file.key()).orElseThrow()));
     for (Archive archive : Listing.archives(from).sources()) {
       archive.at(archive.position().withEra(100)).publish(to);
+    }
+  }
+
+  /** Adds a later manifest to each archive, as a clone that shares the store would. */
+  public static void addArchivesOfClone(BackupStore store) {
+    for (Archive last : Listing.archives(store).sources()) {
+      Position position =
+          new Position("clone", null, null, last.era() + 1, last.position().sequence(), null);
+      new Archive(
+              last.id() + "0",
+              last.version(),
+              last.table(),
+              last.latest(),
+              last.cycles(),
+              position,
+              last.clockFaults(),
+              last.branchedAt())
+          .publish(store);
     }
   }
 

@@ -38,6 +38,11 @@ final class BackupMutants {
                 "!Collections.disjoint(macsOf(saved.all()), saved.macs())",
                 "true"),
         Mutant.ofEngine(
+                "reads a source store that nobody has signed",
+                TESTS + "SourceStoreTest#runsNoJobWhoseSourceIsNotSigned",
+                "BKP-14/signed")
+            .edit("backup/BackupJob.java", "path == null && sourceStore == null", "path == null"),
+        Mutant.ofEngine(
                 "trims a pinned log",
                 TESTS + "LoggedBackupTest#keepsLogBeyondItsRetention",
                 "BKP-11/pinned")
