@@ -88,7 +88,9 @@ class ArchitectureTest {
           "deployment.Metadata deployment.RecordSigner deployment.SensitiveRecord",
           "deployment.MetadataCollection deployment.Rows deployment.signed deployment.LocalState",
           // The change log.
-          "changelog deployment.KnownTimelines");
+          "changelog deployment.KnownTimelines",
+          // Who may write outside the home.
+          "deployment.ownership deployment.OwnershipGuard");
 
   private static JavaClasses main;
 
@@ -181,6 +183,19 @@ class ArchitectureTest {
             .toList();
     assertEquals(
         List.of("BackupStores", "DeletableFolder", "SavedState", "StoreFindings"), callers);
+  }
+
+  /** Any other caller could forget that the home may be a clone, or write to an unchecked store. */
+  @ParameterizedTest(name = "only {1} call {0}")
+  @Tag("OPS-27")
+  @CsvSource({
+    "Ownership.decide, OwnershipGuard",
+    "BackupStores.open, BackupStores StoreOwner",
+    "BackupStores.openBucket, BackupStores StoreOwner",
+    "S3Connector.connect, BackupStores"
+  })
+  void writesAreDecidedInOnePlace(String method, String allowed) {
+    assertEquals(List.of(allowed.split(" ")), callersOf(method));
   }
 
   @Test

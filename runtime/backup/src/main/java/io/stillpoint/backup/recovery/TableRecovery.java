@@ -184,7 +184,17 @@ final class TableRecovery {
     time = table.setting(RestoreSummary.SETTING).map(RestoreSummary::time).orElse(null);
     pausedTtl = table.setting(RestoreSummary.PAUSED_TTL).orElse("");
     if (existing.status() != TableStatus.CREATING) {
-      return step(Action.RESTORED, List.of());
+      RestoreSource source = choice.source();
+      boolean outdated =
+          context.request().from() != null
+              && source != null
+              && time != null
+              && source.time().isAfter(time);
+      return step(
+          Action.RESTORED,
+          outdated
+              ? List.of("The source has later data. To get that, delete the table first.")
+              : List.of());
     }
     List<BackupJob> jobs =
         context.service().jobs().active(job -> job.table().id().equals(table.id()));
