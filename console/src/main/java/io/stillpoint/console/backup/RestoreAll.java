@@ -203,7 +203,7 @@ final class RestoreAll {
         formatDeclarations(plan));
   }
 
-  /** Comes last, because neither the exit status nor a health check reveals what was left out. */
+  /** Comes last, because the exit status does not reveal what was left out. */
   private static String formatOmissions(Report result) {
     List<DeclarationRestore.Step> skipped =
         result.declarations().stream().filter(step -> step.action() == Action.SKIP).toList();
@@ -215,7 +215,7 @@ final class RestoreAll {
     lines.add("Not restored: " + String.join(", ", subjects) + ".");
     if (subjects.contains(Declaration.Settings.keyOf(BackupKeys.PID))) {
       lines.add(
-          "Any backup schedules in these settings do not run, and health:check does not warn of that.");
+          "Any backup schedules in these settings do not run. health:check warns of that until this deployment has a schedule.");
     }
     if (skipped.stream().anyMatch(DeclarationRestore.Step::needsChoice)) {
       lines.add(

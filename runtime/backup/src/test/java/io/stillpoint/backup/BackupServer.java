@@ -11,6 +11,7 @@ import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.files.Digests;
 import io.stillpoint.backup.recovery.DisasterRecoveryAdmin;
+import io.stillpoint.backup.recovery.LostDeployments;
 import io.stillpoint.backup.recovery.StateSaver;
 import io.stillpoint.backup.recovery.StoreFindings;
 import io.stillpoint.backup.request.BackupAdmin;
@@ -91,6 +92,7 @@ final class BackupServer implements AutoCloseable {
   final StateSaver saver;
 
   final StoreFindings findings;
+  final LostDeployments lost;
   final DisasterRecoveryAdmin recovery;
 
   final Client client;
@@ -155,6 +157,7 @@ final class BackupServer implements AutoCloseable {
     findings =
         new StoreFindings(
             engine.host, service, saver, new KeyRecovery(keys), TestKeys.evidence(keys));
+    lost = new LostDeployments(engine.host, service, TestKeys.evidence(keys));
     recovery =
         new DisasterRecoveryAdmin(
             service,
@@ -287,6 +290,7 @@ final class BackupServer implements AutoCloseable {
   public void close() {
     requests.close();
     saver.close();
+    lost.close();
     service.close();
 
     snapshots.close();

@@ -404,6 +404,7 @@ class StoreRollbackTest extends DeploymentsFixture {
     saveAndLose(neighbor);
 
     assertEquals(List.of(), first.findings.findings());
+    assertEquals(List.of(), first.lost.findings());
   }
 
   @Test

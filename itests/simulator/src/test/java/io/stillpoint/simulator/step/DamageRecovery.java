@@ -52,6 +52,7 @@ final class DamageRecovery {
       restoreAll(deploymentId);
     }
     survey();
+    operator.dismissLostDeployments();
     if (simulation.oneIn(2)) {
       writeBeforeConsumersReturn();
     }
@@ -209,6 +210,12 @@ final class DamageRecovery {
 
   private void surveyAffected(LiveTable table, boolean exists) {
     Optional<Duration> saved = savedUntil(table);
+    Violation.require(
+        !(damage instanceof Damage.LostDeployment && hasSettledSince(table.since))
+            || operator.wasToldOfLostDeployment(),
+        Rule.SILENT_LOSS,
+        "%s was lost with its deployment, and health has not warned",
+        table);
     if (!exists) {
       Violation.require(
           saved.isEmpty() || needsChoice(table), Rule.COPY, "%s was not recovered", table);

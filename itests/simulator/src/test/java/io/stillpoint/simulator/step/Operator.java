@@ -56,6 +56,8 @@ final class Operator {
   private static final Pattern KNOWN_TO_ONE_SERVER =
       Pattern.compile("deployment record|lost these access keys");
   private static final String STORE_IS_WAITING = "Backups and archives are waiting";
+  private static final String LOST_DEPLOYMENT = "backup:restore --all --from";
+  private static final String SAVED_SUBJECT = "saved/";
   private static final Pattern SET_HOME = Pattern.compile("Set home=(\\w+)");
   private static final Pattern STRANDED =
       Pattern.compile("Table '(\\w+)' of account (\\d+) is \\w+, but nothing works on it");
@@ -72,6 +74,7 @@ final class Operator {
   private final List<String> problems = new ArrayList<>();
   private final Set<Instance> reportedInstances = new HashSet<>();
   private final Set<TableName> reportedTables = new HashSet<>();
+  private boolean toldOfLostDeployment;
 
   /** Creates an operator, who accepts a loss of writes only if there is damage. */
   Operator(Simulation simulation, Site site, Optional<Damage> damage) {
@@ -101,6 +104,20 @@ final class Operator {
   boolean wasToldOfLoss(LiveTable table) {
     return reportedTables.contains(table.name)
         || !Collections.disjoint(reportedInstances, table.instances);
+  }
+
+  boolean wasToldOfLostDeployment() {
+    return toldOfLostDeployment;
+  }
+
+  /** Gives up what the restores have not brought back. Until then, rounds leave the warning. */
+  void dismissLostDeployments() {
+    RecoverCommand command = new RecoverCommand(simulation, site, site.anyServer());
+    for (Finding found : command.findings(Area.BACKUP_STORE)) {
+      if (found.subject().startsWith(SAVED_SUBJECT)) {
+        command.apply(found, found.remedies().get(0)).require();
+      }
+    }
   }
 
   /** Follows the remedies that are named now, and returns the problems. */
@@ -165,6 +182,11 @@ final class Operator {
   }
 
   private void follow(Server server, String warning) {
+    if (warning.contains(LOST_DEPLOYMENT)) {
+      requireDamage(warning);
+      toldOfLostDeployment = true;
+      return;
+    }
     // These report the past. They end with the next such job, or as time passes.
     boolean harmless =
         FAILED_JOB.matcher(warning).find()
@@ -247,6 +269,10 @@ final class Operator {
    */
   private void resolve(RecoverCommand command, Finding found) {
     String text = found.subject() + ": " + found.problem();
+    if (found.subject().startsWith(SAVED_SUBJECT)) {
+      requireDamage(text);
+      return;
+    }
     problems.add(text);
     boolean disturbed = !simulation.faults.haveEnded();
     for (Remedy remedy : new Choices(damage).inOrder(found)) {

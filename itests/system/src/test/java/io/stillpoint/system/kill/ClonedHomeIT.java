@@ -295,7 +295,7 @@ class ClonedHomeIT {
             List.of("home=" + instance, "masterKey=" + masterKey)));
   }
 
-  private static void createTable(DynamoDbClient sdk, String name) throws Exception {
+  static void createTable(DynamoDbClient sdk, String name) throws Exception {
     sdk.createTable(
         table ->
             table

@@ -11,6 +11,8 @@ import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.PostgresServers;
 import io.stillpoint.system.SharedServer;
 import io.stillpoint.system.Waits;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -161,9 +163,37 @@ class DeclarationRecoveryIT {
     assertEquals("[]", admin.shell("issuer:list", "--json").strip());
     assertFalse(admin.shell("instance:list").contains("extra"));
     assertEquals(0, AdminClient.parse(admin.shell("trigger:list", "--json")).size());
+    assertReported("whose backup schedules (nightly) are missing");
 
     admin.shell(
         "backup:restore", "--all", "--yes", "--declare=settings/io.stillpoint.backup", lostKey());
     assertTrue(admin.shell("setting:list").contains("schedule.nightly.every"));
+    assertEquals("Nothing needs recovery.", admin.shell("recover"));
+  }
+
+  @Test
+  @Tag("ci")
+  void warnsOfEachMissingPartUntilItIsRestored() throws IOException {
+    client.close();
+    server.close();
+    Files.move(
+        folder.resolve("lost/keys"),
+        Files.createDirectory(folder.resolve("same-key")).resolve("keys"));
+    start("same-key");
+    assertReported(
+        "whose tables (000000000000/Orders) and backup schedules (nightly) and triggers");
+    assertEquals(200, admin.get("health/ready").statusCode());
+
+    admin.shell("backup:restore", "--all", "--yes", "--declare=settings/io.stillpoint.backup");
+    assertReported("whose triggers are missing");
+
+    admin.shell("backup:restore", "--all", "--yes", "--declare=all");
+    assertEquals("Nothing needs recovery.", admin.shell("recover"));
+  }
+
+  private void assertReported(String text) {
+    String plan = admin.shell("recover");
+    assertTrue(plan.contains(text), plan);
+    Waits.until("health warns", () -> admin.get("api/health").body().contains(text));
   }
 }

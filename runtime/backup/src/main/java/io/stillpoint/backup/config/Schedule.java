@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.LocalTime;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * Calls for one backup or verification of each matching table, in any account, per period.
@@ -77,6 +78,15 @@ public record Schedule(
 
   static List<Schedule> parseAll(SettingValues values) {
     return values.names(EVERY).stream().map(name -> parse(name, values)).toList();
+  }
+
+  /** Returns the names of the schedules in a text of {@code KEY=VALUE} words. */
+  public static List<String> namesIn(String settings) {
+    return Pattern.compile(" schedule\\.(" + NAME + ")\\.every=")
+        .matcher(settings)
+        .results()
+        .map(match -> match.group(1))
+        .toList();
   }
 
   private static Schedule parse(String name, SettingValues values) {

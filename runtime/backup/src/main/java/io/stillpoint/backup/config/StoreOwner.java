@@ -455,6 +455,11 @@ public final class StoreOwner {
     }
   }
 
+  /** Reads any deployment's token, which changes for as long as that deployment runs. */
+  public static Optional<OwnerToken> tokenOf(ReadableStore store, String deployment) {
+    return storedToken(store, fileOf(deployment));
+  }
+
   private static Optional<OwnerToken> storedToken(ReadableStore store, String file) {
     return StoredRecords.readIntact(store, file, OwnerToken.CODEC::decode);
   }

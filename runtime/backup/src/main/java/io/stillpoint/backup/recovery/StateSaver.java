@@ -181,6 +181,7 @@ public final class StateSaver {
     }
     if (previous.isEmpty()) {
       SavedState.requireReadable(store);
+      LostDeployments.noteEarlier(host, store);
     }
     previous.ifPresent(savedEvidence::learnFrom);
     SavedWithdrawals withdrawals = evidence.exportWithdrawals();

@@ -72,6 +72,16 @@ public record MetadataCollection(Kind kind, String name, Behavior behavior, Stri
           Kind.ROWS,
           "recovered",
           "A recovered table also names its origin, for as long as it exists.");
+  public static final MetadataCollection EARLIER_DEPLOYMENTS =
+      progress(
+          Kind.ROWS,
+          "earlier-deployment",
+          "A row only causes a warning, which ends with a restore or a dismissal.");
+  public static final MetadataCollection SETTLED_DEPLOYMENTS =
+      progress(
+          Kind.ROWS,
+          "settled-deployment",
+          "A deployment whose row is lost is compared and reported again.");
   public static final MetadataCollection STORE_OWNER =
       progress(
           Kind.ROWS,
