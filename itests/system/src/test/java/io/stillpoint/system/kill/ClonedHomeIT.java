@@ -245,7 +245,7 @@ class ClonedHomeIT {
       List<String> plans = new ArrayList<>();
       Pattern offer = Pattern.compile("--choose (\\S+=(?:accept|abandon|merge|use-\\w+))");
       for (int round = 0; round < 5; round++) {
-        plans.add(staging.shell("recover --full"));
+        plans.add(staging.shell("recover"));
         Matcher choice = offer.matcher(plans.get(round));
         if (!choice.find()) {
           break;

@@ -304,8 +304,9 @@ public final class LostDeployments implements FindingSource, HealthCheck {
             .sorted()
             .toList();
     // The unsigned text, because the master key may be another one.
-    String shared = lost.declarations().get(Declaration.Settings.keyOf(BackupSettings.PID));
-    boolean lacksSchedules = shared != null && service.stores().settings().schedules().isEmpty();
+    String shared =
+        lost.declarations().getOrDefault(Declaration.Settings.keyOf(BackupSettings.PID), "");
+    boolean lacksSchedules = service.stores().settings().schedules().isEmpty();
     return new Loss(
         lost,
         tables,
