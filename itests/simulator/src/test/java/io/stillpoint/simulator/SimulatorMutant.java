@@ -70,9 +70,27 @@ enum SimulatorMutant {
   /** Two servers use different databases for one instance. */
   SERVED_CLONE(
       new Mutant.Edit(
-          "deployment/TimelineCheck.java",
-          "return deferToOthers(contested);",
-          "return isRegisteredAddress(reading.expected()) ? deferToOthers(contested) : Verdict.ADMITTED;")),
+          "deployment/ownership/Ownership.java",
+          "} else if (peers == Activity.UNKNOWN) {",
+          "} else if (!seen.registeredAddress()) { return Code.PRIVATE_DATABASE; } else if (peers == Activity.UNKNOWN) {")),
+
+  /** A detached clone archives in the original's store, because its own has passed a check. */
+  CHECK_OF_ANOTHER_STORE(
+      new Mutant.Edit(
+          "backup/config/StoreOwner.java",
+          "last == null || !last.settings().equals(settings)",
+          "last == null")),
+
+  /** A possible clone that loses its home takes over the original's other databases. */
+  FORGOTTEN_DOUBT(
+      new Mutant.Edit(
+          "deployment/KnownDatabases.java",
+          "lostClone.set(Optional.of(known.store().deployment()));",
+          ""),
+      new Mutant.Edit(
+          "deployment/ownership/Ownership.java",
+          "return switch (strangers) {",
+          "return switch (Activity.NONE) {")),
 
   /** A stream reuses sequence numbers after a rollback, so a consumer skips new writes. */
   REUSED_SEQUENCE_NUMBERS(

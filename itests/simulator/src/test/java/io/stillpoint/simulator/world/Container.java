@@ -45,7 +45,7 @@ public final class Container {
     ComponentDescription.ALL.forEach(this::instanceOf);
   }
 
-  /** Returns the only service of a type. */
+  /** Returns the only service of a type, or the component of a class. */
   public <S> S get(Class<S> type) {
     List<S> services = all(type);
     if (services.size() != 1) {
@@ -56,7 +56,10 @@ public final class Container {
 
   public <S> List<S> all(Class<S> type) {
     return ComponentDescription.ALL.stream()
-        .filter(component -> component.services().contains(type.getName()))
+        .filter(
+            component ->
+                component.services().contains(type.getName())
+                    || component.constructor().getDeclaringClass() == type)
         .map(component -> type.cast(instanceOf(component)))
         .toList();
   }

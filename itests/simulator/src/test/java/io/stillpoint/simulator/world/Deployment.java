@@ -13,8 +13,12 @@ import java.util.Optional;
 
 /** Servers that share their databases, their settings and a backup store. */
 public final class Deployment {
+  /** A name whose table a clone places on its home. */
+  public static final String STAGING_TABLE = "Staging";
+
   private final Network network;
   private final ObjectStore store;
+  private final ObjectStore spareStore = new ObjectStore();
   private final Map<String, String> settings;
   private final Deployment migrationSource;
   private final FunctionHost functions = new FunctionHost();
@@ -50,16 +54,18 @@ public final class Deployment {
   private Deployment(String name, Deployment original, Instance home) {
     network = new Network(0.1, original.network.pageEntries());
     store = original.store;
-    migrationSource = original.migrationSource;
+    migrationSource = null;
     settings = new HashMap<>(original.settings);
     settings.put("home", home.toString());
+    settings.put("place." + STAGING_TABLE, home.toString());
     databases.putAll(original.databases);
     databases.put(home, databases.get(home).copyTo(name));
     servers.add(new Server(name, this));
   }
 
   /**
-   * Starts a server on a copy of the home, with all other settings unchanged. No fault strikes it.
+   * Starts a server on a copy of the home, with the original's other databases and store. No fault
+   * strikes it. It has functions of its own, and cannot reach the source of migrations.
    */
   public Deployment cloneHome(String name, Instance home) {
     return new Deployment(name, this, home);
@@ -87,6 +93,14 @@ public final class Deployment {
     return store;
   }
 
+  public ObjectStore spareStore() {
+    return spareStore;
+  }
+
+  ObjectStore storeAt(String bucket) {
+    return ObjectStore.SPARE_URL.equals("s3://" + bucket) ? spareStore : store;
+  }
+
   public FunctionHost functions() {
     return functions;
   }
@@ -107,6 +121,9 @@ public final class Deployment {
   DynamoDbTransport transport() {
     return (address, target, body, maxBytes) -> {
       sourceCalls++;
+      if (migrationSource == null) {
+        throw new IOException("Connection refused");
+      }
       Server source = migrationSource.servers.get(0);
       String operation = target.substring(target.indexOf('.') + 1);
       Optional<Response> response =

@@ -20,7 +20,11 @@ import java.util.regex.Pattern;
 
 /** A bucket in memory, which serves as a backup store. */
 public final class ObjectStore {
-  static final String URL = "s3://backups";
+  /** Leads to the store that a deployment shares with its successors and clones. */
+  public static final String URL = "s3://backups";
+
+  /** Leads to a store that no other deployment can reach. */
+  public static final String SPARE_URL = "s3://spare";
 
   private static final Pattern SAVED_STATE = Pattern.compile("deployments/(.+)\\.json");
 
@@ -30,6 +34,11 @@ public final class ObjectStore {
   /** Returns the ID of the deployment that last saved its state here, or null if none has. */
   public String lastDeployment() {
     return lastDeployment;
+  }
+
+  /** Returns whether any key has a prefix. */
+  public boolean has(String prefix) {
+    return !startingWith(prefix).isEmpty();
   }
 
   private Bytes put(String key, Bytes content) {

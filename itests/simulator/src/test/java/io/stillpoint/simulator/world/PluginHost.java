@@ -1,8 +1,10 @@
 package io.stillpoint.simulator.world;
 
+import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Declaration.Plugin;
+import io.stillpoint.engine.admin.Declaration.Settings;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.simulator.kernel.Kernel;
@@ -16,7 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Stands for a server's plugins bundle, with one plugin. What it has installed survives a restart.
+ * Stands for a server's plugins bundle, with one plugin and the backup settings. What it has
+ * installed survives a restart.
  */
 public final class PluginHost implements DeploymentTarget {
   public static final String BUNDLE = "com.acme";
@@ -24,16 +27,23 @@ public final class PluginHost implements DeploymentTarget {
   private static final Duration UPDATE_TIME = Duration.ofMillis(300);
 
   private final String server;
+  private final Runnable onNewSettings;
   private final MemoryJars jars = new MemoryJars();
   private Declaration installed = Plugin.absent(BUNDLE);
   private final List<PluginVersion> started = new ArrayList<>();
   private Optional<Probation> probation = Optional.empty();
   private boolean toldToDowngrade;
+  private Settings backupSettings = new Settings(BackupSettings.PID, Map.of());
 
   private record Probation(Duration start, boolean reversible) {}
 
-  PluginHost(String server) {
+  PluginHost(String server, Runnable onNewSettings) {
     this.server = server;
+    this.onNewSettings = onNewSettings;
+  }
+
+  Map<String, String> backupSettings() {
+    return backupSettings.values();
   }
 
   /** Returns every version whose code has run on this server. */
@@ -52,7 +62,7 @@ public final class PluginHost implements DeploymentTarget {
 
   @Override
   public Declaration capture(Declaration subject) {
-    return installed;
+    return subject instanceof Settings ? backupSettings : installed;
   }
 
   @Override
@@ -62,6 +72,11 @@ public final class PluginHost implements DeploymentTarget {
 
   @Override
   public void apply(Declaration declaration, Terms terms) {
+    if (declaration instanceof Settings settings) {
+      backupSettings = settings;
+      onNewSettings.run();
+      return;
+    }
     if (declaration instanceof Plugin plugin
         && plugin.origin() == Plugin.Origin.JAR
         && !jars.has(plugin.sha256())) {
@@ -95,7 +110,7 @@ public final class PluginHost implements DeploymentTarget {
 
   @Override
   public List<Declaration> configured() {
-    return List.of();
+    return backupSettings.isAbsent() ? List.of() : List.of(backupSettings);
   }
 
   @Override
@@ -105,12 +120,12 @@ public final class PluginHost implements DeploymentTarget {
 
   @Override
   public boolean hasApplied(Declaration declaration) {
-    return installed.equals(resolve(declaration));
+    return capture(declaration).equals(resolve(declaration));
   }
 
   @Override
   public PluginStanding standing(Declaration applied) {
-    if (!hasApplied(applied) || probation.isEmpty()) {
+    if (applied instanceof Settings || !hasApplied(applied) || probation.isEmpty()) {
       return new PluginStanding.Settled();
     }
     Duration served = Kernel.current().elapsed().minus(probation.get().start());

@@ -54,6 +54,10 @@ public final class Server {
   /** Each account's administrator, kept so that its policy is not parsed for each request. */
   private final Map<String, Caller> administrators = new HashMap<>();
 
+  /** What the backup components are configured with: the declared settings, and then the file. */
+  private final Map<String, String> backupSettings = new HashMap<>();
+
+  private Map<String, String> backupFile = Map.of("store", ObjectStore.URL);
   private Duration clockError = Duration.ZERO;
   private Path folder;
   private PluginHost plugins;
@@ -90,7 +94,7 @@ public final class Server {
 
   private void install(Path emptyFolder) {
     folder = emptyFolder;
-    plugins = new PluginHost(name);
+    plugins = new PluginHost(name, this::configureBackups);
     try {
       Files.createDirectories(folder.resolve("data"));
       Files.writeString(
@@ -110,6 +114,7 @@ public final class Server {
 
   private void boot() {
     container = null;
+    configureBackups();
     connections.clear();
     process = new SimulatedProcess(name, kernel);
     process.setClockError(clockError);
@@ -117,12 +122,13 @@ public final class Server {
   }
 
   private void activate() {
-    S3Connector s3 = address -> deployment.store().connect(this, deployment.network());
+    S3Connector s3 =
+        address -> deployment.storeAt(address.bucket()).connect(this, deployment.network());
     Servers.HealthSource console = () -> new Servers.Health(Servers.Status.OK, List.of());
     Container started =
         new Container(
             folder,
-            Map.of(ServerKeys.PID, settings, BackupSettings.PID, Map.of("store", ObjectStore.URL)),
+            Map.of(ServerKeys.PID, settings, BackupSettings.PID, backupSettings),
             Map.of(
                 S3Connector.class,
                 s3,
@@ -187,6 +193,25 @@ public final class Server {
           services.reconfigure(ServerKeys.PID);
           return true;
         });
+  }
+
+  /** Replaces the backup settings in {@code etc/}, which a running server loads unchecked. */
+  public void setBackupFile(Map<String, String> values) {
+    backupFile = values;
+    call(
+        services -> {
+          configureBackups();
+          return true;
+        });
+  }
+
+  private void configureBackups() {
+    backupSettings.clear();
+    backupSettings.putAll(plugins.backupSettings());
+    backupSettings.putAll(backupFile);
+    if (container != null) {
+      container.reconfigure(BackupSettings.PID);
+    }
   }
 
   /** Returns the instances for which this server has another database than its deployment. */

@@ -131,7 +131,7 @@ public final class InstanceVerifier {
       }
       StoreIdentity identity =
           StoreIdentity.readOrCreate(
-              lease.service(), store.service(), databases.lastStore(), deadline);
+              lease.service(), store.service(), databases.predecessor(name), deadline);
       // Tells the backend what to expect when it reconnects.
       lease.service().join(identity.deployment(), deadline);
       if (databases.lastStore().filter(last -> !identity.continues(last)).isPresent()) {

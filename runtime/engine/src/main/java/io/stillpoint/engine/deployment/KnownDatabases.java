@@ -183,6 +183,14 @@ public final class KnownDatabases {
     return Optional.ofNullable(facts.store());
   }
 
+  /**
+   * Returns the metadata store that a new one in a home would replace. If that may have been a
+   * clone, its ID may be that of a running original, whose backup store the new one must not claim.
+   */
+  Optional<StoreIdentity> predecessor(String home) {
+    return lastStore().map(last -> isOnPossibleClone(home) ? last.asOriginal() : last);
+  }
+
   /** Returns the record that this server has last verified for an instance, in any run. */
   Optional<InstanceRecord> lastSeen(String instance) {
     return witnesses.computeIfAbsent(instance, name -> Witness.section(state, name)).get();
@@ -266,7 +274,8 @@ public final class KnownDatabases {
   /** Makes an admitted instance the home of a server that is not bound. Blocks. */
   StoreIdentity adoptHome(Lease<StorageEngine> home, CoordinationStore store, Deadline deadline) {
     StoreIdentity identity =
-        StoreIdentity.readOrCreate(home.service(), store, lastStore(), deadline);
+        StoreIdentity.readOrCreate(
+            home.service(), store, predecessor(home.properties().name()), deadline);
     setHome(home.properties().name(), identity);
     return identity;
   }

@@ -136,6 +136,13 @@ record StoreIdentity(
         || (shared ? joined.equals(detached.get(instance)) : detached.containsValue(joined));
   }
 
+  /** Returns an identity whose successor counts as a clone of this deployment. */
+  StoreIdentity asOriginal() {
+    Map<String, String> left = new HashMap<>(detached);
+    left.put(deployment, deployment);
+    return new StoreIdentity(deployment, moves, inherited, left);
+  }
+
   StoreIdentity afterMove() {
     return new StoreIdentity(
         deployment,

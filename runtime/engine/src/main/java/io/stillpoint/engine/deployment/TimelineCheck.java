@@ -333,7 +333,9 @@ final class TimelineCheck {
   }
 
   private Address addressOf(Reading reading, History found) {
-    if (isRegisteredAddress(reading.expected())) {
+    if (isOriginalOfWitness(reading, found)) {
+      return Address.ORIGINAL;
+    } else if (isRegisteredAddress(reading.expected())) {
       return Address.REGISTERED;
     }
     peers.observe(target.address(), reading.registered(), found);
@@ -341,6 +343,16 @@ final class TimelineCheck {
       return Address.ALIAS;
     }
     return isUnusedByOthers() && !isReportedAsServing() ? Address.ONLY : Address.UNPROVEN;
+  }
+
+  /** Until this server has stamped a clone, the original has every stamp that it remembers. */
+  private boolean isOriginalOfWitness(Reading reading, History found) {
+    return reading.registered().move() == null
+        && !found.marks().containsKey(servers.id())
+        && witness
+            .get()
+            .filter(last -> last.move() != null && !isRegisteredAddress(last))
+            .isPresent();
   }
 
   private void stamp(Reading reading, History found, Code code) {

@@ -183,6 +183,16 @@ class ClonedHomeTest extends TimelineFixture {
     assertTrue(staging.deployment.guard.outside().problem().isPresent());
   }
 
+  @Test
+  void keepsFolderOutOfTheOriginalBeforeItHasStampedTheClone() throws IOException {
+    Address clone = cloneHome();
+    clone.database = readOnly(clone.database);
+    startOn("staging", clone).close();
+
+    new Server("staging", home, extra, UpdateMode.OVERLAPPING)
+        .awaitRefusal(HOME, "new data folder");
+  }
+
   /** The folder would revoke in production the keys that staging has revoked. */
   @Test
   void neverLetsFolderOfDetachedCloneJoinTheOriginal() throws IOException {

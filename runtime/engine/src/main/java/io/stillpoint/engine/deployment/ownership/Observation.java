@@ -106,7 +106,9 @@ public sealed interface Observation {
     /** A new address, while no other server uses the instance. */
     ONLY,
     /** A new address, while other servers may use the registered one. */
-    UNPROVEN
+    UNPROVEN,
+    /** The home of which this server has used a possible clone, and which it has never stamped. */
+    ORIGINAL
   }
 
   /** What a database has in place of the registered stamp. */

@@ -95,6 +95,7 @@ public final class Ownership {
       case ALIAS -> Code.ALIAS;
       case ONLY -> Code.MOVED;
       case UNPROVEN -> Code.NEW_ADDRESS;
+      case ORIGINAL -> Code.FOLDER_OF_CLONE;
     };
   }
 
