@@ -263,16 +263,18 @@ final class TimelineCheck {
     }
   }
 
-  /** Our servers register each stamp before they write the next, so one may be unregistered. */
+  /**
+   * Our servers register each stamp before they write the next, so one may be unregistered. A
+   * database that serves already stays with this deployment, and the later comer gives way.
+   */
   private Activity strangersAhead(long registered, @Nullable History found) {
-    return found != null && found.stamp().number() > registered + 1
+    return !target.admitted() && found != null && found.stamp().number() > registered + 1
         ? watchStrangers(registered, found)
         : Activity.NONE;
   }
 
-  /** A database that serves already stays with this deployment, and the later comer gives way. */
   private Activity watchStrangers(long registered, @Nullable History found) {
-    return found == null || isHome() || !target.shared() || target.admitted()
+    return found == null || isHome() || !target.shared()
         ? Activity.NONE
         : peers.observeStrangers(target.address(), registered, found.stamp().number());
   }

@@ -50,7 +50,7 @@ final class TimelineMutants {
                 "shares a database with the servers of another home",
                 CLONE + "noChoiceTakesDatabaseThatTheOriginalStillStamps",
                 "OPS-27/stranger")
-            .edit(CHECK, "|| target.admitted()", "|| true"),
+            .edit(CHECK, "!target.admitted() &&", "false &&"),
         Mutant.ofEngine(
                 "believes a metadata store that is behind the witness",
                 TEST + "detectsRollbackOfHomeByItsOwnMarkAfterRestart",

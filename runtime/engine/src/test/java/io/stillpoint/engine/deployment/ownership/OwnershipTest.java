@@ -101,6 +101,10 @@ class OwnershipTest {
               "may be a fresh copy",
               seen(HasStamp.class, db -> db.address() == Address.UNPROVEN),
               WAIT),
+          new Row(
+              "the original of a possible clone",
+              seen(HasStamp.class, db -> db.address() == Address.ORIGINAL),
+              REFUSE),
           new Row("has the stamp", seen(HasStamp.class, any -> true), SERVE),
           new Row("peers may see the stamp", lacks(db -> db.peers() == Activity.UNKNOWN), WAIT),
           new Row("peers see the stamp", lacks(db -> db.peers() == Activity.ONGOING), REFUSE),
@@ -161,6 +165,10 @@ class OwnershipTest {
         Named.of(
             "a clone's folder on the original's home",
             home(Kinship.ORIGINAL)
+                .or(
+                    seen(
+                        HasStamp.class,
+                        db -> db.address() == Address.ORIGINAL && db.strangers() == Activity.NONE))
                 .or(home(Kinship.UNRELATED).and(onClone()))
                 .or(lacks(db -> !db.registeredAddress()).and(onClone()))),
         Named.of("a detached clone's copied instance", each -> each.role() == Role.DISOWNED),
