@@ -25,6 +25,7 @@ import io.stillpoint.engine.deployment.KnownDatabases;
 import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.OwnershipGuard;
 import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.Timelines;
@@ -93,16 +94,18 @@ public final class Check {
     KnownDatabases databases = new KnownDatabases(state);
     HomeLocator homeLocator = new HomeLocator(backends, homeName, databases, noFolder);
     Metadata metadata = new Metadata(backends, homeName, homeLocator);
-    ServerRegistry servers = new ServerRegistry(backends, metadata, noFolder, state);
+    ServerRegistry servers = new ServerRegistry(backends, metadata, noFolder, state, databases);
     NameRegistry registry = new NameRegistry(metadata, databases);
     InstanceContents contents = new CatalogContents(metadata, registry);
-    Timelines timelines = new Timelines(backends, metadata, servers, contents, noFolder, state);
+    OwnershipGuard guard = new OwnershipGuard(backends, homeName, state, databases);
+    Timelines timelines =
+        new Timelines(backends, metadata, servers, contents, noFolder, state, guard);
     KnownTimelines knownTimelines = new KnownTimelines(backends, timelines);
     InstanceProbes probes = new InstanceProbes(backends, new SnapshotDirectory(backends), metadata);
     VersionGate gate = new VersionGate(backends, BackendVersions.NONE, probes, state);
     InstanceVerifier verifier =
         new InstanceVerifier(
-            backends, metadata, databases, homeLocator, timelines, contents, state, gate);
+            backends, metadata, databases, homeLocator, timelines, contents, guard, gate);
     DefinitionCache definitions = new DefinitionCache();
     PlacementRules placementRules = new PlacementRules(backends, metadata, servers, timelines);
     Inventory inventory = new Inventory(backends, metadata, registry, definitions);

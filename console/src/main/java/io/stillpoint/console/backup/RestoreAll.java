@@ -214,8 +214,7 @@ final class RestoreAll {
     StringJoiner lines = new StringJoiner("\n");
     lines.add("Not restored: " + String.join(", ", subjects) + ".");
     if (subjects.contains(Declaration.Settings.keyOf(BackupKeys.PID))) {
-      lines.add(
-          "Any backup schedules in these settings do not run. health:check warns of that until this deployment has a schedule.");
+      lines.add("Any backup schedules in these settings do not run. ");
     }
     if (skipped.stream().anyMatch(DeclarationRestore.Step::needsChoice)) {
       lines.add(

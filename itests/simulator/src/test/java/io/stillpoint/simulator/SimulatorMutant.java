@@ -70,7 +70,7 @@ enum SimulatorMutant {
   /** Two servers use different databases for one instance. */
   SERVED_CLONE(
       new Mutant.Edit(
-          "deployment/ownership/Ownership.java",
+          "deployment/ownership/OwnershipRules.java",
           "} else if (peers == Activity.UNKNOWN) {",
           "} else if (!seen.registeredAddress()) { return Code.PRIVATE_DATABASE; } else if (peers == Activity.UNKNOWN) {")),
 
@@ -83,12 +83,9 @@ enum SimulatorMutant {
 
   /** A possible clone that loses its home takes over the original's other databases. */
   FORGOTTEN_DOUBT(
+      new Mutant.Edit("deployment/KnownDatabases.java", "doubt.set(true);", ""),
       new Mutant.Edit(
-          "deployment/KnownDatabases.java",
-          "lostClone.set(Optional.of(known.store().deployment()));",
-          ""),
-      new Mutant.Edit(
-          "deployment/ownership/Ownership.java",
+          "deployment/ownership/OwnershipRules.java",
           "return switch (strangers) {",
           "return switch (Activity.NONE) {")),
 

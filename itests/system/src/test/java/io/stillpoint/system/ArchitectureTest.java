@@ -189,10 +189,12 @@ class ArchitectureTest {
   @ParameterizedTest(name = "only {1} call {0}")
   @Tag("OPS-27")
   @CsvSource({
-    "Ownership.decide, OwnershipGuard",
+    "OwnershipRules.decide, OwnershipGuard",
     "BackupStores.open, BackupStores StoreOwner",
     "BackupStores.openBucket, BackupStores StoreOwner",
-    "S3Connector.connect, BackupStores"
+    "S3Connector.connect, BackupStores",
+    "BackupStores.probe, SharedBackupSettings",
+    "DirectoryStore.<init>, BackupStores ExportFolder LocalFiles"
   })
   void writesAreDecidedInOnePlace(String method, String allowed) {
     assertEquals(List.of(allowed.split(" ")), callersOf(method));

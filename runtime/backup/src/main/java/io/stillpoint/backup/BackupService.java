@@ -10,6 +10,7 @@ import io.stillpoint.backup.BackupJob.Parameter;
 import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.config.Examination;
 import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.continuous.ContinuousBackups;
@@ -172,8 +173,8 @@ public final class BackupService implements AutoCloseable {
 
   private boolean isBehindStore() {
     try {
-      StoreOwner.Examination seen = owner().examine(stores().settings());
-      return seen.isForked() && !seen.newTimeline();
+      Examination seen = owner().examine(stores().settings());
+      return seen.code().isFork() && !seen.newTimeline();
     } catch (BackupException e) {
       return false;
     }
@@ -229,6 +230,7 @@ public final class BackupService implements AutoCloseable {
     return source == null ? stores().store() : context.open(source);
   }
 
+  /** Returns the only way to write to the backup store or a bucket. */
   public StoreOwner owner() {
     return context.owner();
   }
@@ -258,7 +260,7 @@ public final class BackupService implements AutoCloseable {
   public void deleteDeployment(String id) {
     BackupSettings settings = stores().settings();
     ReadableStore store = stores().store(settings);
-    // The clock can only refuse. A deployment that does run saves its state again.
+    // The clock can only refuse. A deployment that does run reports that its claim is missing.
     boolean recent =
         SavedState.loadIntact(store, id)
             .filter(state -> Duration.between(state.time(), now()).abs().compareTo(RECENT_SAVE) < 0)

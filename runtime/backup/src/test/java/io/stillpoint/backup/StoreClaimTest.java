@@ -68,6 +68,7 @@ class StoreClaimTest extends DeploymentsFixture {
     assertTrue(health().contains("is unavailable"), "[OPS-27/unmounted]");
     assertThrows(
         AdminException.class, () -> production.backups.create(ACCOUNT, "Music", "lost", 0));
+    assertThrows(AdminException.class, production.backups::sync);
     production.saver.run();
     assertContains("is unavailable", health());
     assertFalse(production.saver.isStoreUsable() || Files.exists(store));

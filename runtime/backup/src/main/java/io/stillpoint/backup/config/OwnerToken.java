@@ -4,8 +4,11 @@ import static io.stillpoint.engine.codec.FieldType.LONG;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.setOf;
 
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.codec.RecordCodec;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +37,10 @@ public record OwnerToken(
   /** Precedes all real tokens. */
   static final OwnerToken NONE = new OwnerToken(0, 0, "", Set.of(), "", null, NO_CLAIM);
 
+  /** The key of the token's row in the metadata store. */
+  static final String ROW = "token";
+
+  private static final String SUFFIX = ".owner";
   private static final int FORMAT = 3;
   private static final Comparator<OwnerToken> ORDER =
       Comparator.comparingLong(OwnerToken::term).thenComparingLong(OwnerToken::number);
@@ -52,6 +59,41 @@ public record OwnerToken(
                 fields.optional("timeline", TEXT, OwnerToken::timeline),
                 fields.optional("claimed", TEXT, OwnerToken::claimed));
           });
+
+  /** What a token says about a location. */
+  enum Claim {
+    HERE,
+    NOT_HERE,
+    /** Version 0.1.0 has written the token, and has named no location. */
+    UNKNOWN
+  }
+
+  Claim claimOn(StoreLocation location) {
+    if (claimed == null) {
+      return Claim.UNKNOWN;
+    }
+    return claimed.equals(location.digest()) ? Claim.HERE : Claim.NOT_HERE;
+  }
+
+  static String fileOf(String deployment) {
+    return StoredRecords.DEPLOYMENTS + deployment + SUFFIX;
+  }
+
+  /** Reads a deployment's token, or returns empty if it is absent or damaged. Blocks. */
+  public static Optional<OwnerToken> read(ReadableStore store, String deployment) {
+    return StoredRecords.readIntact(store, fileOf(deployment), CODEC::decode);
+  }
+
+  /** Returns the IDs of the deployments that have a token in a store. Blocks. */
+  static List<String> deploymentsIn(ReadableStore store) {
+    return store.list(StoredRecords.DEPLOYMENTS).stream()
+        .map(ReadableStore.StoredObject::key)
+        .filter(key -> key.endsWith(SUFFIX))
+        .map(
+            key ->
+                key.substring(StoredRecords.DEPLOYMENTS.length(), key.length() - SUFFIX.length()))
+        .toList();
+  }
 
   public boolean isAfter(OwnerToken other) {
     return ORDER.compare(this, other) > 0;

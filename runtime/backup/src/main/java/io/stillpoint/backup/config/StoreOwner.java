@@ -1,12 +1,10 @@
 package io.stillpoint.backup.config;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
-import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.RecordCodec;
@@ -15,20 +13,12 @@ import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.ownership.Decision;
 import io.stillpoint.engine.deployment.ownership.Decision.Code;
-import io.stillpoint.engine.deployment.ownership.Decision.Subject;
-import io.stillpoint.engine.deployment.ownership.Evidence.Role;
-import io.stillpoint.engine.deployment.ownership.Observation;
 import io.stillpoint.engine.deployment.ownership.Observation.Activity;
-import io.stillpoint.engine.deployment.ownership.Observation.Relative;
 import io.stillpoint.engine.deployment.ownership.Observation.Token;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.HashSet;
-import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +34,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A deployment <em>claims</em> a store by writing an {@link OwnerToken}, first to its metadata
  * store and then to the backup store, and keeps replacing it. A copy of the metadata store soon
- * lacks the backup store's token, and a folder that is not mounted lacks any. This class gathers
- * the tokens, and {@code Ownership} decides. See docs/internals/backups.md.
+ * lacks the backup store's token, and a folder that is not mounted lacks any. {@link StoreCheck}
+ * gathers the tokens, and {@code OwnershipRules} decides. See docs/internals/backups.md.
  *
  * <p>Methods take the settings that name the store, so that the check and its result are of the
  * same store. They block, and throw {@link BackupException} if the store fails. Those that return a
@@ -58,8 +48,7 @@ public final class StoreOwner {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreOwner.class);
   private static final MetadataCollection COLLECTION = MetadataCollection.STORE_OWNER;
-  private static final String TOKEN = "token";
-  private static final String SUFFIX = ".owner";
+
   private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(5);
 
   /** One write for the file and one to remember it, and as many for a race with another server. */
@@ -90,39 +79,6 @@ public final class StoreOwner {
 
   private record Watch(OwnerToken own, OwnerToken stored, Countdown silence) {}
 
-  /**
-   * What the two stores held, and the decision on it.
-   *
-   * @param row the home's token as it was read, for a conditional write
-   * @param own the token in the metadata store, or {@link OwnerToken#NONE}
-   * @param stored the token in the backup store, likewise
-   * @param newTimeline whether the home has left the timeline of its own token
-   */
-  public record Examination(
-      BackupSettings settings,
-      String deployment,
-      Optional<VersionedRow> row,
-      OwnerToken own,
-      OwnerToken stored,
-      Token token,
-      boolean newTimeline,
-      Decision decision) {
-    public Code code() {
-      return decision.code();
-    }
-
-    /** Returns whether the store has seen another history of this deployment. */
-    public boolean isForked() {
-      return code().offers(Decision.Choice.TAKE_OVER) || code().offers(Decision.Choice.ACKNOWLEDGE);
-    }
-
-    private boolean needsClaim() {
-      return decision.serves()
-          && !settings.store().isPrivate()
-          && (token != Token.CURRENT || !settings.store().digest().equals(own.claimed()));
-    }
-  }
-
   @Activate
   public StoreOwner(
       @Reference FeatureHost host, @Reference BackupStores stores, @Reference LocalState state) {
@@ -136,10 +92,7 @@ public final class StoreOwner {
 
   /** Decides as far as that is possible without the store. Does not block. */
   public Decision opening(BackupSettings settings) {
-    return decide(
-        settings,
-        stores.awaitsStore(settings) ? new Observation.DefaultStore() : new Observation.Unopened(),
-        "");
+    return check(settings).opening();
   }
 
   /** Returns whether the last check has passed, and was of these settings. Does not block. */
@@ -150,12 +103,12 @@ public final class StoreOwner {
 
   /** Compares the tokens and decides. Changes nothing. */
   public Examination examine(BackupSettings settings) {
-    return examine(settings, stores.isStoreDeclared(), null);
+    return check(settings).examine(rivals(null));
   }
 
   /** Like {@link #examine}, for a store that an operator is about to declare. */
   Examination examineProposed(BackupSettings settings) {
-    return examine(settings, true, null);
+    return new StoreCheck(host, stores, settings, true).examine(rivals(null));
   }
 
   /**
@@ -169,8 +122,8 @@ public final class StoreOwner {
     // Before the read, or a pause of this server would pass for the owner's silence.
     boolean waited = last != null && last.silence().hasPassed();
     Examination now =
-        examine(settings, stores.isStoreDeclared(), last != null && waited ? last.stored() : null);
-    if (now.isForked()) {
+        check(settings).examine(rivals(last != null && waited ? last.stored() : null));
+    if (now.code().isFork()) {
       boolean unchanged = last != null && last.stored().equals(now.stored());
       watch = unchanged ? last : new Watch(now.own(), now.stored(), host.clock().after(SILENCE));
       if (last != null && isRenewalByRival(last, now)) {
@@ -194,121 +147,14 @@ public final class StoreOwner {
     }
   }
 
-  /** Gathers the evidence. {@code silent} is a token that has long been in the store, or null. */
-  private Examination examine(
-      BackupSettings settings, boolean declared, @Nullable OwnerToken silent) {
-    Examination first = read(settings, declared, silent);
-    // Another server may have made the claim between the reads of the file and of the row.
-    return first.token() == Token.MISSING ? read(settings, declared, silent) : first;
+  private StoreCheck check(BackupSettings settings) {
+    return new StoreCheck(host, stores, settings, stores.isStoreDeclared());
   }
 
-  private Examination read(BackupSettings settings, boolean declared, @Nullable OwnerToken silent) {
-    ReadableStore store = stores.store(settings);
-    String deployment = host.deploymentId();
-    String file = fileOf(deployment);
-    // The file first: the row is then at least as new, unless another history wrote the file.
-    OwnerToken stored = storedToken(store, file).orElse(OwnerToken.NONE);
-    boolean hasFile = !stored.equals(OwnerToken.NONE) || !store.list(file).isEmpty();
-    Optional<VersionedRow> row = metadata.get(COLLECTION, TOKEN);
-    OwnerToken own =
-        row.map(found -> OwnerToken.CODEC.decode(found.value())).orElse(OwnerToken.NONE);
-    // A home that is restored to a time before its first token has only the stored one to go by.
-    OwnerToken last = row.isPresent() ? own : stored;
-    boolean newTimeline =
-        metadata.isHome(last.home())
-            && host.timelines().superseded(Set.of()).contains(last.timeline());
-
-    Token token;
-    if (!hasFile) {
-      token = remembersClaim(own, deployment, settings.store()) ? Token.MISSING : Token.UNCLAIMED;
-    } else {
-      // A damaged file shows that the store is mounted, and the next renewal replaces it.
-      boolean hasToken = own.equals(stored) || own.isAfter(stored);
-      token =
-          stored.equals(OwnerToken.NONE) || (hasToken && !newTimeline)
-              ? Token.CURRENT
-              : Token.AHEAD;
-    }
-    Decision decision = opening(settings);
-    if (decision.serves()) {
-      Set<String> family = family(own, deployment);
-      boolean detached = family.size() > 1;
-      Optional<String> relative =
-          !settings.store().isPrivate() && (detached || !hasFile)
-              ? findRelative(store, deployment, family)
-              : Optional.empty();
-      // An original that has not used its store has left no token by which to recognize it. The
-      // detachment has removed a declared store, but it could not change a copied file.
-      boolean mayBeCopied =
-          detached && !declared && !hasFile && !own.deployments().contains(deployment);
-      Relative ifNoToken = mayBeCopied ? Relative.POSSIBLE : Relative.NONE;
-      Activity rival =
-          Activity.of(
-              contested.get().equals(deployment + "/" + own.nonce()), stored.equals(silent));
-      decision =
-          decide(
-              settings,
-              new Observation.Store(
-                  relative.isPresent() ? Relative.PRESENT : ifNoToken, token, newTimeline, rival),
-              relative.orElse(file));
-    }
-    return new Examination(settings, deployment, row, own, stored, token, newTimeline, decision);
-  }
-
-  private Decision decide(BackupSettings settings, Observation seen, String detail) {
-    StoreLocation location = settings.store();
-    Role role = location.isPrivate() ? Role.PRIVATE_STORE : Role.OUTSIDE;
-    return host.ownership().decide(role, seen, new Subject("", location.text(), detail));
-  }
-
-  /** A token of version 0.1.0 names no location, so the backups that are listed there stand in. */
-  private boolean remembersClaim(OwnerToken own, String deployment, StoreLocation location) {
-    if (!own.deployments().contains(deployment)) {
-      return false;
-    }
-    return own.claimed() != null
-        ? own.claimed().equals(location.digest())
-        : !metadata
-            .list(
-                MetadataCollection.BACKUPS,
-                StoreLocation.catalogPrefix(location.text()),
-                row -> row)
-            .isEmpty();
-  }
-
-  /** Returns the IDs of this deployment, and of those from which it was detached. */
-  private Set<String> family(OwnerToken own, String deployment) {
-    Set<String> family = new HashSet<>(host.originalDeployments());
-    family.addAll(own.deployments());
-    family.add(deployment);
-    return family;
-  }
-
-  /** Returns another deployment in the store that is of the family, or was detached from it. */
-  private static Optional<String> findRelative(
-      ReadableStore store, String deployment, Set<String> family) {
-    return store.list(StoredRecords.DEPLOYMENTS).stream()
-        .map(ReadableStore.StoredObject::key)
-        .filter(key -> key.endsWith(SUFFIX))
-        .map(
-            key ->
-                key.substring(StoredRecords.DEPLOYMENTS.length(), key.length() - SUFFIX.length()))
-        .filter(other -> !other.equals(deployment))
-        .filter(other -> family.contains(other) || descendsFrom(store, other, family))
-        .findFirst();
-  }
-
-  private static boolean descendsFrom(ReadableStore store, String deployment, Set<String> family) {
-    try {
-      return storedToken(store, fileOf(deployment))
-          .filter(token -> !Collections.disjoint(token.deployments(), family))
-          .isPresent();
-    } catch (BackupException e) {
-      if (StoredRecords.isLaterFormat(e)) {
-        return false;
-      }
-      throw e;
-    }
+  /** Combines what is remembered with a token that has long been in the store, or null. */
+  private StoreCheck.Rivals rivals(@Nullable OwnerToken silent) {
+    return (deployment, own, stored) ->
+        Activity.of(contested.get().equals(deployment + "/" + own.nonce()), stored.equals(silent));
   }
 
   // Writing
@@ -340,7 +186,7 @@ public final class StoreOwner {
     } catch (StorageException | ServiceException e) {
       // The owner of a later term may be a server of this history. Only the metadata store can
       // tell.
-      if (!storedToken(stores.store(settings), fileOf(last.deployment()))
+      if (!OwnerToken.read(stores.store(settings), last.deployment())
           .map(stored -> stored.term() <= last.term())
           .orElse(settings.store().isPrivate())) {
         throw new BackupException(
@@ -378,7 +224,9 @@ public final class StoreOwner {
   }
 
   private static boolean isStillForked(Examination before, Examination now) {
-    return now.isForked() && now.own().equals(before.own()) && now.stored().equals(before.stored());
+    return now.code().isFork()
+        && now.own().equals(before.own())
+        && now.stored().equals(before.stored());
   }
 
   /** Claims a store that has lost this deployment's token. Does nothing if that is back. */
@@ -421,7 +269,7 @@ public final class StoreOwner {
   }
 
   /** Returns the retryable failure of work that a decision does not allow. */
-  public static BackupException refusal(Decision decision) {
+  private static BackupException refusal(Decision decision) {
     return new BackupException(
         ("Backups and archives are waiting. " + decision.message()).strip(), true, null);
   }
@@ -443,28 +291,15 @@ public final class StoreOwner {
                 term,
                 own.number() + 1,
                 UUID.randomUUID().toString(),
-                family(own, seen.deployment()),
+                StoreCheck.family(host, seen.deployment(), own),
                 home,
                 keepsTimeline ? own.timeline() : host.timelines().readHome(),
                 hasFile ? seen.settings().store().digest() : OwnerToken.NO_CLAIM));
     try {
-      metadata.replace(COLLECTION, TOKEN, seen.row(), next);
-      stores.open(seen.settings()).put(fileOf(seen.deployment()), next);
+      metadata.replace(COLLECTION, OwnerToken.ROW, seen.row(), next);
+      stores.open(seen.settings()).put(OwnerToken.fileOf(seen.deployment()), next);
     } catch (StaleRevisionException e) {
       // Another server of this deployment has replaced it.
     }
-  }
-
-  /** Reads any deployment's token, which changes for as long as that deployment runs. */
-  public static Optional<OwnerToken> tokenOf(ReadableStore store, String deployment) {
-    return storedToken(store, fileOf(deployment));
-  }
-
-  private static Optional<OwnerToken> storedToken(ReadableStore store, String file) {
-    return StoredRecords.readIntact(store, file, OwnerToken.CODEC::decode);
-  }
-
-  private static String fileOf(String deployment) {
-    return StoredRecords.DEPLOYMENTS + deployment + SUFFIX;
   }
 }

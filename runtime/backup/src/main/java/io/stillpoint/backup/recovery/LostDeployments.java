@@ -217,12 +217,12 @@ public final class LostDeployments implements FindingSource, HealthCheck {
   private Other observe(ReadableStore store, String id, @Nullable Other before) {
     Optional<OwnerToken> token = Optional.empty();
     try {
-      token = StoreOwner.tokenOf(store, id);
-      if (before != null && before.token().equals(token)) {
-        if (!(before instanceof Running running && running.silence().hasPassed())) {
-          return before;
-        }
-      } else if (before != null && before.token().isPresent() && token.isPresent()) {
+      token = OwnerToken.read(store, id);
+      boolean unchanged = before != null && before.token().equals(token);
+      boolean hasStopped = before instanceof Running running && running.silence().hasPassed();
+      if (before != null && unchanged && !hasStopped) {
+        return before;
+      } else if (before != null && !unchanged && before.token().isPresent() && token.isPresent()) {
         return new Running(token, host.clock().after(StoreOwner.SILENCE));
       }
       return new Silent(token, SavedState.load(store, id));

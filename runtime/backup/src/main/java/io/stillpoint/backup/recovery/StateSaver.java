@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.config.BackupSettings;
+import io.stillpoint.backup.config.Examination;
 import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.files.Fork;
 import io.stillpoint.backup.files.SavedState;
@@ -126,7 +127,7 @@ public final class StateSaver {
       ReadableStore store = service.stores().store(settings);
       // A private store needs no claim, so an empty one is left as it is.
       if (!settings.store().isPrivate() || !store.folders("").isEmpty()) {
-        StoreOwner.Examination seen = owner.watch(settings);
+        Examination seen = owner.watch(settings);
         if (seen.code() == Decision.Code.STORE_ABANDONED) {
           takeover.takeOver(seen);
         }

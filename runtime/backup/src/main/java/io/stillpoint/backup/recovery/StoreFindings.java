@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.config.Examination;
 import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.files.Fork;
 import io.stillpoint.backup.files.SavedState;
@@ -80,15 +81,15 @@ public final class StoreFindings implements FindingSource {
       // The cause has a finding of its own.
       return List.of();
     }
-    StoreOwner.Examination seen = owner.examine(settings);
-    if (!seen.decision().serves() && !seen.isForked()) {
+    Examination seen = owner.examine(settings);
+    if (!seen.decision().serves() && !seen.code().isFork()) {
       return List.of(refused(settings, seen.decision()));
     }
     ReadableStore store = stores.store(settings);
     List<String> forks = Fork.keys(store, seen.deployment());
     List<SavedState> lost = new ArrayList<>();
     forks.forEach(key -> Fork.loadIntact(store, key).map(Fork::state).ifPresent(lost::add));
-    if (seen.isForked()) {
+    if (seen.code().isFork()) {
       SavedState.loadIntact(store, seen.deployment()).ifPresent(lost::add);
       return List.of(beforeTakeover(seen, forks, describeLosses(lost)));
     }
@@ -115,7 +116,7 @@ public final class StoreFindings implements FindingSource {
         decision.code().offers(Decision.Choice.RECLAIM) ? List.of(reclaim) : List.of());
   }
 
-  private Finding beforeTakeover(StoreOwner.Examination forked, List<String> forks, String losses) {
+  private Finding beforeTakeover(Examination forked, List<String> forks, String losses) {
     Runnable action =
         () -> {
           takeover.takeOver(forked);
@@ -192,7 +193,7 @@ public final class StoreFindings implements FindingSource {
   }
 
   private void release(BackupSettings settings, List<String> forks) {
-    if (owner.examine(settings).isForked()) {
+    if (owner.examine(settings).code().isFork()) {
       throw new AdminException(
           "Another copy has just written to the backup store. Stop it, and run recover again.");
     }

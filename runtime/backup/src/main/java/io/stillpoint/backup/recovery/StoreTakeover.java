@@ -1,7 +1,7 @@
 package io.stillpoint.backup.recovery;
 
 import io.stillpoint.backup.BackupService;
-import io.stillpoint.backup.config.StoreOwner;
+import io.stillpoint.backup.config.Examination;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.Fork;
 import io.stillpoint.backup.files.SavedState;
@@ -24,7 +24,7 @@ record StoreTakeover(FeatureHost host, BackupService service) {
    * Lists the other history's backups, keeps what it has left, and only then replaces its token.
    * Blocks, and gives up if a token changes meanwhile.
    */
-  void takeOver(StoreOwner.Examination forked) {
+  void takeOver(Examination forked) {
     String timeline = host.timelines().home();
     service.maintenance().sync();
     ReadableStore store = service.stores().store(forked.settings());

@@ -16,4 +16,12 @@ class OwnerTokenGoldenTest {
         new OwnerToken(1, 7, "n1", Set.of("d1"), "main", "t1", null),
         OwnerToken.CODEC);
   }
+
+  @Test
+  void tokenWithClaim() {
+    assertSameBytes(
+        "owner-token.claimed.json",
+        new OwnerToken(1, 7, "n1", Set.of("d1"), "main", "t1", "0123456789abcdef"),
+        OwnerToken.CODEC);
+  }
 }

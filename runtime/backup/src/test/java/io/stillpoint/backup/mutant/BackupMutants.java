@@ -118,7 +118,7 @@ final class BackupMutants {
                 "takes a store that is not mounted for a new one",
                 TESTS + "StoreClaimTest#writesNothingWhileTheStoreIsNotMounted",
                 "OPS-27/unmounted")
-            .edit("backup/config/StoreOwner.java", "? Token.MISSING :", "? Token.UNCLAIMED :"),
+            .edit("backup/config/StoreCheck.java", "? Token.MISSING :", "? Token.UNCLAIMED :"),
         Mutant.ofEngine(
                 "restores a table from the archive of a clone",
                 TESTS + "StoreClaimTest#restoresOwnDataFromStoreThatACloneHasWrittenTo",

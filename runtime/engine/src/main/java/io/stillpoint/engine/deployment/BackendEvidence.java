@@ -1,7 +1,6 @@
 package io.stillpoint.engine.deployment;
 
 import io.stillpoint.api.backend.LocalEvidence;
-import io.stillpoint.engine.deployment.ownership.Decision;
 import io.stillpoint.engine.deployment.ownership.Decision.Subject;
 import io.stillpoint.engine.deployment.ownership.Observation;
 import java.io.IOException;
@@ -44,15 +43,16 @@ public final class BackendEvidence implements LocalEvidence {
 
   @Override
   public Optional<String> creationRefusal(String instance, String location) {
-    Decision decision =
-        guard.decide(
-            new Observation.NoDatabase(databases.expectedAt(instance, location)),
-            new Subject(
-                instance, databases.locationOf(instance), location + " is missing or empty"));
-    // Only an operator can overrule this answer, so a reason to wait is left to the admission.
-    return decision.code().outcome() == Decision.Outcome.WAIT
+    Observation.Contents expected = databases.expectedAt(instance, location);
+    // Only an operator can overrule a refusal, so where nothing is at stake, the admission decides.
+    return expected == Observation.Contents.NOTHING
         ? Optional.empty()
-        : decision.problem();
+        : guard
+            .decide(
+                new Observation.NoDatabase(expected),
+                new Subject(
+                    instance, databases.locationOf(instance), location + " is missing or empty"))
+            .problem();
   }
 
   @Override

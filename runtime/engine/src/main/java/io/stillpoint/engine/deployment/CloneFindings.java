@@ -64,7 +64,7 @@ public final class CloneFindings implements FindingSource {
   @Override
   public List<Finding> findings() {
     // The choice is stored in the home, so a finding about the home must be settled first.
-    return guard.outside().code().offers(Decision.Choice.DETACH)
+    return guard.outside().code().offers(Decision.Choice.MOVE_OR_DETACH)
             && backends.isServing(metadata.home())
         ? timelines.unconfirmedMove().map(this::describe).stream().toList()
         : List.of();
@@ -97,7 +97,7 @@ public final class CloneFindings implements FindingSource {
             () -> confirm(move));
     return new Finding(
         SUBJECT,
-        move.from().isEmpty()
+        move.isOfReplacement()
             ? "The home has replaced one that may have been a clone, whose original may be in use."
             : "The home's database is at a new address, and may be a clone. It was registered at %s."
                 .formatted(String.join(" and ", new TreeSet<>(move.from()))),

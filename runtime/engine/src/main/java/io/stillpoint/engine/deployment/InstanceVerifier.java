@@ -304,9 +304,10 @@ public final class InstanceVerifier {
     if (!byId.serves()) {
       return byId;
     }
+    boolean holdsData = databases.isUsed(instance);
     return guard.decide(
         new Observation.Proposed(
-            databases.isUsed(instance), timelines.isUpToDate(instance, storage, deadline)),
+            holdsData, holdsData && timelines.isUpToDate(instance, storage, deadline)),
         new Subject(instance, location.isEmpty() ? "the new database" : location, ""));
   }
 

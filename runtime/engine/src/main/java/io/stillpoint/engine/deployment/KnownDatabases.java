@@ -1,5 +1,6 @@
 package io.stillpoint.engine.deployment;
 
+import static io.stillpoint.engine.codec.FieldType.BOOLEAN;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.mapOf;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
@@ -105,6 +106,9 @@ public final class KnownDatabases {
       RecordCodec.json(
           "former deployment IDs", fields -> fields.required("ids", setOf(TEXT), ids -> ids));
 
+  static final RecordCodec<Boolean> DOUBT =
+      RecordCodec.json("doubt", fields -> fields.required("possibleClone", BOOLEAN, flag -> flag));
+
   private final LocalState state;
   private final LocalState.Section<Set<String>> formerIds;
   private final LocalState.Section<Facts> saved;
@@ -112,9 +116,10 @@ public final class KnownDatabases {
       new ConcurrentHashMap<>();
 
   /**
-   * The deployment ID of a possible clone, from the loss of that home until the next is stamped.
+   * Whether an empty database that replaces the home must be isolated, although no stamp says so
+   * any more. It ends when a home is admitted, whose own record then has the doubt.
    */
-  private final LocalState.Section<Optional<String>> lostClone;
+  private final LocalState.Section<Boolean> doubt;
 
   /** Changed only while synchronized. Unlike the saved facts, these cover instances in memory. */
   private volatile Facts facts;
@@ -130,7 +135,7 @@ public final class KnownDatabases {
     saved = state.section("databases", Facts.CODEC, new Facts(null, null, Map.of(), Set.of()));
     facts = saved.get();
     formerIds = state.section("formerDeployments", FORMER_IDS, Set.of());
-    lostClone = state.text("lostClone");
+    doubt = state.section("doubt", DOUBT, false);
   }
 
   /** Returns whether an instance holds tables, or a metadata store that has been used. */
@@ -206,9 +211,7 @@ public final class KnownDatabases {
         Stream.concat(Stream.of(home), Stream.ofNullable(facts.home()))
             .flatMap(name -> lastSeen(name).stream())
             .toList();
-    return homes.isEmpty()
-        ? lostClone.get().isPresent()
-        : homes.stream().anyMatch(record -> record.move() != null);
+    return homes.isEmpty() ? doubt.get() : homes.stream().anyMatch(record -> record.move() != null);
   }
 
   /** Compares the ID in a home, which is empty if it has none, with the one that is remembered. */
@@ -226,10 +229,10 @@ public final class KnownDatabases {
       return Kinship.ORIGINAL;
     } else if (found.continues(last)) {
       return binding() instanceof Binding.Abandoned ? Kinship.UNRELATED : Kinship.SAME;
-    } else if (found.inherited().contains(last.deployment())) {
-      return Kinship.SUCCESSOR;
+    } else if (!found.detached().containsValue(last.deployment())) {
+      return Kinship.UNRELATED;
     }
-    return found.detached().isEmpty() ? Kinship.UNRELATED : Kinship.DETACHED;
+    return found.inherited().contains(last.deployment()) ? Kinship.SUCCESSOR : Kinship.DETACHED;
   }
 
   /** Returns what an instance would lose if it initialized an empty database at a location. */
@@ -255,8 +258,8 @@ public final class KnownDatabases {
         && !bound.store().deployment().equals(store.deployment())) {
       addFormerId(bound.store().deployment());
     }
-    if (lostClone.get().isPresent() && lastSeen(instance).isPresent()) {
-      lostClone.setWithoutSync(Optional.empty());
+    if (doubt.get() && lastSeen(instance).isPresent()) {
+      doubt.setWithoutSync(false);
     }
     Facts next = new Facts(instance, store, facts.locations(), facts.used());
     save(
@@ -289,11 +292,18 @@ public final class KnownDatabases {
 
   /** Forgets the stamps of the metadata store that the server leaves, but not a doubt about it. */
   synchronized void forgetStamps() {
-    Facts known = facts;
-    if (known.home() != null && known.store() != null && isOnPossibleClone(known.home())) {
-      lostClone.set(Optional.of(known.store().deployment()));
+    String home = facts.home();
+    if (home != null && isOnPossibleClone(home)) {
+      doubt.set(true);
     }
     Witness.forgetAll(state);
+  }
+
+  /** Notes that the data folder is a copy, whose original may still use the same databases. */
+  void markCopied() {
+    if (isBound()) {
+      doubt.setWithoutSync(true);
+    }
   }
 
   /** Gives up the metadata store, and the stamps that were registered in it. */

@@ -8,14 +8,14 @@ import io.stillpoint.engine.deployment.ownership.Evidence;
 import io.stillpoint.engine.deployment.ownership.Evidence.Role;
 import io.stillpoint.engine.deployment.ownership.Evidence.Standing;
 import io.stillpoint.engine.deployment.ownership.Observation;
-import io.stillpoint.engine.deployment.ownership.Ownership;
+import io.stillpoint.engine.deployment.ownership.OwnershipRules;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /**
- * Asks {@link Ownership} on behalf of this server. It adds what the server knows about itself to
- * each observation, so that no caller can forget that the home may be a clone (OPS-23).
+ * Asks {@link OwnershipRules} on behalf of this server. It adds what the server knows about itself
+ * to each observation, so that no caller can forget that the home may be a clone (OPS-23).
  *
  * <p>Thread-safe, and never blocks.
  */
@@ -59,7 +59,7 @@ public final class OwnershipGuard {
 
   /** Decides on anything. The subject only supplies the names in the message. */
   public Decision decide(Role role, Observation seen, Subject subject) {
-    return Ownership.decide(new Evidence(standing(), role, seen))
+    return OwnershipRules.decide(new Evidence(standing(), role, seen))
         .about(subject, home.get(), state.damage().orElse(""));
   }
 

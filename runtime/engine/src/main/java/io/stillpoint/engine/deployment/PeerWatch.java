@@ -36,9 +36,16 @@ final class PeerWatch {
    * The database's stamp, as it was last read.
    *
    * @param raised whether it has risen since the address and the registered stamp last changed
+   * @param silence for how long it has been seen unchanged
+   * @param readNanos the {@link EngineClock#nanoTime} of the read
    */
   private record Stamps(
-      String address, long registered, long found, boolean raised, Countdown still) {}
+      String address,
+      long registered,
+      long found,
+      boolean raised,
+      Duration silence,
+      long readNanos) {}
 
   PeerWatch(EngineClock clock) {
     this.clock = clock;
@@ -66,19 +73,37 @@ final class PeerWatch {
   /** Records the numbers of the registered stamp and of the database's, and says what they show. */
   Activity observeStrangers(String address, long registered, long found) {
     Stamps last = stamps;
-    boolean same =
-        last != null && last.address().equals(address) && last.registered() == registered;
-    if (last == null || !same || found != last.found()) {
-      boolean raised = last != null && same && found > last.found();
-      last = new Stamps(address, registered, found, raised, clock.after(QUIET_PERIOD));
-      stamps = last;
+    long now = clock.nanoTime();
+    Stamps next;
+    if (last == null || !last.address().equals(address) || last.registered() != registered) {
+      next = new Stamps(address, registered, found, false, Duration.ZERO, now);
+    } else if (found != last.found()) {
+      next = new Stamps(address, registered, found, found > last.found(), Duration.ZERO, now);
+    } else {
+      // A long gap between two reads may be an outage, in which a stranger cannot stamp either.
+      long watched = Math.min(now - last.readNanos(), Timelines.INTERVAL.toNanos());
+      next =
+          new Stamps(
+              address, registered, found, last.raised(), last.silence().plusNanos(watched), now);
     }
-    return Activity.of(last.raised(), last.still().hasPassed());
+    stamps = next;
+    return Activity.of(next.raised(), next.silence().compareTo(QUIET_PERIOD) >= 0);
   }
 
   /** Discards the quiet time so far, because whatever hindered a check may hinder the others. */
   void restartTimer() {
     quiet = clock.after(QUIET_PERIOD);
+    Stamps last = stamps;
+    if (last != null) {
+      stamps =
+          new Stamps(
+              last.address(),
+              last.registered(),
+              last.found(),
+              last.raised(),
+              Duration.ZERO,
+              clock.nanoTime());
+    }
   }
 
   void end() {

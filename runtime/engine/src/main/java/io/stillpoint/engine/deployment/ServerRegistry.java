@@ -145,7 +145,8 @@ public final class ServerRegistry {
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
       @Reference ServerFolder folder,
-      @Reference LocalState state) {
+      @Reference LocalState state,
+      @Reference KnownDatabases databases) {
     clock = backends.clock();
     this.metadata = metadata;
     LocalState.Section<Optional<String>> saved = state.text("server");
@@ -153,7 +154,11 @@ public final class ServerRegistry {
         state.section("folder", FolderPlace.CODEC, FolderPlace.UNKNOWN);
     FolderPlace place = FolderPlace.of(folder.path());
     // A copy of a data folder is another server, because the original may still run.
-    boolean isNew = saved.get().isEmpty() || place.isCopyOf(lastPlace.get());
+    boolean copied = place.isCopyOf(lastPlace.get());
+    boolean isNew = saved.get().isEmpty() || copied;
+    if (copied) {
+      databases.markCopied();
+    }
     dismissesInherited = isNew;
     id = isNew ? UUID.randomUUID().toString().substring(0, 8) : saved.get().orElseThrow();
     try {

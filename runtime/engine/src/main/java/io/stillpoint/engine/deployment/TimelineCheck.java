@@ -96,29 +96,38 @@ final class TimelineCheck {
    *
    * @param serve writes the stamp, address or timeline with which the database serves
    */
-  record Examination(Decision decision, Consumer<Code> serve) {}
+  record Result(Decision decision, Consumer<Code> serve) {}
 
   /** Decides whether the database may serve. If it may, this stamps it. */
   Verdict verify() {
-    Examination found = examine();
+    Result found = examine();
     Code code = found.decision().code();
-    try {
-      if (found.decision().serves()) {
-        found.serve().accept(code);
-      }
-    } catch (StorageException | ServiceException e) {
-      if (e instanceof StaleRevisionException
-          || (code != Code.ROLLED_BACK && code != Code.REPLACED)) {
-        throw e;
-      }
-      // Without its timeline, the database must stop serving.
-      found = incomplete("Its database lacks the last stamp. " + Throwables.message(e));
+    if (code == Code.ROLLED_BACK || code == Code.REPLACED) {
+      found = serveNewTimeline(found);
+    } else if (found.decision().serves()) {
+      found.serve().accept(code);
     }
     return OwnershipGuard.verdictOf(found.decision());
   }
 
+  private Result serveNewTimeline(Result found) {
+    try {
+      found.serve().accept(found.decision().code());
+    } catch (StaleRevisionException e) {
+      throw e;
+    } catch (StorageException | ServiceException e) {
+      // Without its timeline, the database must stop serving.
+      return incomplete("Its database lacks the last stamp. " + Throwables.message(e));
+    }
+    // An emptied database has lost its deployment ID too, so any deployment could take it.
+    boolean emptied = witness.get().orElseThrow().history().current().parent() == null;
+    return emptied && target.admitted() && !isHome()
+        ? incomplete("Its database was emptied, and must join the deployment again.")
+        : found;
+  }
+
   /** Gathers the evidence and decides. Does not write to the database. */
-  Examination examine() {
+  Result examine() {
     VersionedRow row;
     try {
       row = readRow();
@@ -225,7 +234,7 @@ final class TimelineCheck {
     return next;
   }
 
-  private Examination examineByWitness(InstanceRecord last) {
+  private Result examineByWitness(InstanceRecord last) {
     History found = StampEntry.read(target.storage(), target.name(), deadline).history();
     return found != null && found.continues(last.history()) && isRegisteredAddress(last)
         ? decide(new Observation.HasStamp(Address.REGISTERED, Activity.NONE), "", code -> {})
@@ -233,7 +242,7 @@ final class TimelineCheck {
   }
 
   /** Handles a new instance, a new metadata store, and a database that could not be stamped yet. */
-  private Examination examineUnregistered() {
+  private Result examineUnregistered() {
     InstanceRecord last = witness.get().orElse(null);
     if (last != null) {
       // The metadata store was rolled back to before the instance's first stamp.
@@ -309,9 +318,7 @@ final class TimelineCheck {
             .move();
       }
     }
-    return guard.outside().code() == Code.POSSIBLE_CLONE
-        ? new UnconfirmedMove(Set.of(), 0, false)
-        : null;
+    return guard.outside().code() == Code.POSSIBLE_CLONE ? UnconfirmedMove.ofReplacement() : null;
   }
 
   private void createRow(InstanceRecord record) {
@@ -325,7 +332,7 @@ final class TimelineCheck {
    * Handles a database that has the expected stamp. So does a fresh copy, which must not win the
    * race for the next stamp. At a new address, the server therefore lets the others stamp first.
    */
-  private Examination examineAddress(Reading reading, History found) {
+  private Result examineAddress(Reading reading, History found) {
     return decide(
         new Observation.HasStamp(
             addressOf(reading, found),
@@ -412,7 +419,7 @@ final class TimelineCheck {
   }
 
   /** Handles a database that lacks the expected stamp: a copy, or one that was rolled back. */
-  private Examination examineGap(Reading reading) {
+  private Result examineGap(Reading reading) {
     History expected = reading.expected().history();
     History found = reading.entry().history();
     peers.observe(target.address(), reading.registered(), found);
@@ -546,12 +553,12 @@ final class TimelineCheck {
     return clock.instant();
   }
 
-  private Examination incomplete(String reason) {
+  private Result incomplete(String reason) {
     return decide(new Observation.Incomplete(), reason, code -> {});
   }
 
-  private Examination decide(Observation seen, String detail, Consumer<Code> serve) {
+  private Result decide(Observation seen, String detail, Consumer<Code> serve) {
     Subject subject = new Subject(target.name(), target.properties().location(), detail);
-    return new Examination(guard.decide(seen, subject), serve);
+    return new Result(guard.decide(seen, subject), serve);
   }
 }

@@ -212,7 +212,7 @@ public final class Timelines {
     return found != null && found.continues(expected);
   }
 
-  /** Decides again on an instance that is connected and awaits admission, and records nothing. */
+  /** Decides again on an instance that awaits admission, without a write to its database. */
   Optional<Decision> examine(String instance, Deadline deadline) {
     try (Lease<StorageEngine> lease = backends.admission().lease(instance)) {
       return lease == null

@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.deployment.ownership.Observation.Activity;
 import io.stillpoint.engine.deployment.timeline.InstanceRecord;
 import io.stillpoint.engine.deployment.timeline.UnconfirmedMove;
 import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.postgres.database.Address;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -217,6 +219,30 @@ class ClonedHomeTest extends TimelineFixture {
     assertTrue(staging.deployment.guard.outside().problem().isPresent(), "[OPS-27/sticky]");
     assertIsolated(staging);
     assertIsolated(startOn("second", clone));
+  }
+
+  @Test
+  @Tag("OPS-27")
+  void isolatesCopyOfDataFolderOnEmptyDatabase() throws IOException {
+    copyDataFolder();
+    Server staging =
+        new Server("staging", new Address("clone", empty()), extra, UpdateMode.OVERLAPPING);
+    await("a rejection", () -> staging.backends.admission().rejection(HOME).isPresent());
+
+    Remedies.apply(staging.deployment.identityFindings, "home/local", "abandon");
+
+    assertIsolated(staging);
+  }
+
+  @Test
+  @Tag("OPS-27")
+  void doesNotTakeAnOutageForTheSilenceOfAStranger() {
+    PeerWatch watch = new PeerWatch(clock);
+    watch.observeStrangers("logs", 1, 9);
+
+    clock.advance(Duration.ofMinutes(1));
+
+    assertEquals(Activity.UNKNOWN, watch.observeStrangers("logs", 1, 9));
   }
 
   @Test

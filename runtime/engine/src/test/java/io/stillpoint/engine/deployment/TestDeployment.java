@@ -40,7 +40,7 @@ public final class TestDeployment {
     databases = new KnownDatabases(state);
     homeLocator = new HomeLocator(backends, homeName, databases, folder);
     metadata = new Metadata(backends, homeName, homeLocator);
-    servers = new ServerRegistry(backends, metadata, folder, state);
+    servers = new ServerRegistry(backends, metadata, folder, state, databases);
     id = new DeploymentId(backends, metadata, databases);
     registry = new NameRegistry(metadata, databases);
     contents = new CatalogContents(metadata, registry);

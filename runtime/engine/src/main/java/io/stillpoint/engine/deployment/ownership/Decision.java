@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The answer of {@link Ownership} about one database or store. Admission, changes of settings,
+ * The answer of {@link OwnershipRules} about one database or store. Admission, changes of settings,
  * health checks and {@code recover} all show this value, and branch only on its code.
  *
  * @param message the cause and the remedy, for operators only: it may name hosts and paths. Empty
@@ -35,10 +35,11 @@ public record Decision(Code code, String message) {
     ACCEPT,
     /** Give up the remembered metadata store. */
     ABANDON,
-    MOVE,
-    DETACH,
+    /** Say whether the home has moved, or is a clone. */
+    MOVE_OR_DETACH,
     /** Take the backup store over after a rollback that the servers have seen. */
     ACKNOWLEDGE,
+    /** Take the backup store from another copy, which may be running. */
     TAKE_OVER,
     /** Claim a backup store again that was emptied. */
     RECLAIM
@@ -46,6 +47,7 @@ public record Decision(Code code, String message) {
 
   /** Every answer, with its outcome, its message and its choices. */
   public enum Code {
+    /** Serve as before. */
     OURS,
     /** Serve, and register one more address of the database. */
     ALIAS,
@@ -67,8 +69,7 @@ public record Decision(Code code, String message) {
     POSSIBLE_CLONE(
         Outcome.ISOLATE,
         "The home may be a clone, so this server leaves {place} alone until deployment/clone is decided. Run recover.",
-        Choice.MOVE,
-        Choice.DETACH),
+        Choice.MOVE_OR_DETACH),
     DISOWNED(
         Outcome.REFUSE,
         "The instance '{instance}' belongs to the deployment from which this one was cloned. Give a database of your own another name."),
@@ -84,8 +85,7 @@ public record Decision(Code code, String message) {
         "This data folder belongs to a clone, detached or not, and would bring the clone's access keys and revocations to the deployment on the instance '{instance}'. Correct the settings, or start the server with a new data folder."),
     TABLES_MISSING(
         Outcome.REFUSE,
-        "There are tables on the instance '{instance}' in {place}, but {detail}. Correct the settings, or restore the database. To abandon the tables, start the server with these settings and run recover.",
-        Choice.ACCEPT),
+        "There are tables on the instance '{instance}' in {place}, but {detail}. Correct the settings, or restore the database. To abandon the tables, start the server with these settings and run recover."),
     OTHER_DEPLOYMENT(
         Outcome.REFUSE,
         "Backend instance '{instance}' belongs to {detail}. Give the instance its own database or, if it is the home instance of other servers, make it this server's home instance too."),
@@ -182,8 +182,16 @@ public record Decision(Code code, String message) {
       return outcome;
     }
 
+    /**
+     * Returns whether {@code recover} may offer a choice. A backend's objections have their own.
+     */
     public boolean offers(Choice choice) {
       return choices.contains(choice);
+    }
+
+    /** Returns whether a backup store has seen another history of this deployment. */
+    public boolean isFork() {
+      return offers(Choice.TAKE_OVER) || offers(Choice.ACKNOWLEDGE);
     }
 
     /**

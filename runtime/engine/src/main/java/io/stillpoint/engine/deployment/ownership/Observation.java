@@ -89,12 +89,13 @@ public sealed interface Observation {
     NONE,
     /** It is the same store, or was moved from it. */
     SAME,
-    /** It is a detached clone. */
+    /** It is a detached clone of the remembered store. */
     DETACHED,
-    /** It has replaced the remembered store after a loss. */
+    /** It has replaced the remembered store, which may have been a clone, after a loss. */
     SUCCESSOR,
     /** It is the original of the clone that this server has detached. */
     ORIGINAL,
+    /** Any other store, also one that the server has abandoned, or one in memory. */
     UNRELATED
   }
 

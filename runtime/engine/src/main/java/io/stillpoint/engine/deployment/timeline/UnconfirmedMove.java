@@ -12,8 +12,7 @@ import java.util.Set;
  * Says that the home's database has appeared at a new address, where it may be a clone. This is
  * stored in that database, so every server that uses it has the same doubt.
  *
- * @param from the addresses that were registered before. Empty if the database is a new one, which
- *     has replaced a possible clone
+ * @param from the addresses that were registered before
  * @param stamp the number of the stamp with which the database has arrived
  * @param detaching whether an operator has declared it a clone, and the detachment has not ended
  */
@@ -27,5 +26,14 @@ public record UnconfirmedMove(Set<String> from, long stamp, boolean detaching) {
 
   public UnconfirmedMove {
     from = Set.copyOf(from);
+  }
+
+  /** Returns the doubt about a new database that has replaced a possible clone. */
+  public static UnconfirmedMove ofReplacement() {
+    return new UnconfirmedMove(Set.of(), 0, false);
+  }
+
+  public boolean isOfReplacement() {
+    return from.isEmpty();
   }
 }

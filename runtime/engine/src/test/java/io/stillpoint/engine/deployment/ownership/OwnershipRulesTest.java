@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("OPS-17")
 @Tag("OPS-23")
 @Tag("OPS-27")
-class OwnershipTest {
+class OwnershipRulesTest {
   private static final List<Evidence> ALL =
       valuesOf(Evidence.class).stream().map(Evidence.class::cast).toList();
 
@@ -92,7 +92,9 @@ class OwnershipTest {
               lacks(db -> !db.registeredAddress()).and(onClone()),
               REFUSE),
           new Row(
-              "each server's own empty database", lacks(OwnershipTest::isPrivateAndEmpty), SERVE),
+              "each server's own empty database",
+              lacks(OwnershipRulesTest::isPrivateAndEmpty),
+              SERVE),
           new Row("strangers may stamp it", each -> strangers(each) != Activity.NONE, WAIT, REFUSE),
           new Row(
               "lacks its tables", seen(Unregistered.class, Unregistered::lacksItsTables), REFUSE),
@@ -135,7 +137,7 @@ class OwnershipTest {
               .filter(each -> each.when().test(evidence))
               .findFirst()
               .orElseThrow(() -> new AssertionError("No row for " + evidence));
-      Code code = Ownership.decide(evidence);
+      Code code = OwnershipRules.decide(evidence);
       assertTrue(
           row.allowed().contains(code.outcome()),
           () -> "[OPS-27/table] %s gives %s for %s".formatted(row.name(), code, evidence));
@@ -145,9 +147,19 @@ class OwnershipTest {
   }
 
   @Test
+  void offersNoDatabaseWhileAPeerServesAnother() {
+    ALL.stream()
+        .filter(lacks(db -> db.peerServes() || db.peers() == Activity.ONGOING))
+        .filter(each -> strangers(each) == Activity.NONE)
+        .forEach(
+            each -> assertFalse(OwnershipRules.decide(each).offers(Choice.ACCEPT), each::toString));
+  }
+
+  @Test
   void everyCodeCanOccur() {
     assertEquals(
-        EnumSet.allOf(Code.class), ALL.stream().map(Ownership::decide).collect(Collectors.toSet()));
+        EnumSet.allOf(Code.class),
+        ALL.stream().map(OwnershipRules::decide).collect(Collectors.toSet()));
   }
 
   /**
@@ -188,7 +200,7 @@ class OwnershipTest {
     List<Evidence> cases = ALL.stream().filter(ofSecond).toList();
     assertFalse(cases.isEmpty());
     for (Evidence evidence : cases) {
-      Code code = Ownership.decide(evidence);
+      Code code = OwnershipRules.decide(evidence);
       // Only take-over can displace a live writer, and it excludes that writer.
       boolean getsIn =
           code.outcome() == SERVE
@@ -202,7 +214,7 @@ class OwnershipTest {
   @Test
   void onlyLongSilenceLetsAServerTakeAStoreOverByItself() {
     for (Evidence evidence : ALL) {
-      if (Ownership.decide(evidence) == Code.STORE_ABANDONED) {
+      if (OwnershipRules.decide(evidence) == Code.STORE_ABANDONED) {
         Store store = (Store) evidence.observation();
         assertTrue(
             store.rival() == Activity.NONE

@@ -9,10 +9,11 @@ import java.util.Optional;
 
 /**
  * The one place that decides whether a server may write to a database or a backup store (OPS-17,
- * OPS-23, OPS-25, BKP-12). Silence, an empty folder and a missing token are never consent.
+ * OPS-23, OPS-25, BKP-12). An empty folder, a missing token or the silence of others never ends the
+ * isolation of a possible clone.
  */
-public final class Ownership {
-  private Ownership() {}
+public final class OwnershipRules {
+  private OwnershipRules() {}
 
   /** Decides. This is a pure function. */
   public static Code decide(Evidence evidence) {
