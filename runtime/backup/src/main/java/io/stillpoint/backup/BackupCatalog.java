@@ -1,11 +1,12 @@
 package io.stillpoint.backup;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.backup.config.BackupStores;
-import io.stillpoint.backup.config.StoreLocation;
 import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.BackupReader;
+import io.stillpoint.backup.files.Digests;
 import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.ReadableStore;
@@ -72,7 +73,7 @@ public final class BackupCatalog {
    * configured earlier.
    */
   private static String key(String location, String folder) {
-    return StoreLocation.catalogPrefix(location) + folder;
+    return Digests.sha256(Bytes.utf8(location)).substring(0, 16) + "/" + folder;
   }
 
   void add(String location, BackupInfo info) {

@@ -225,9 +225,24 @@ public final class BackupService implements AutoCloseable {
     return context.stores();
   }
 
-  /** Returns a source store, which must not be empty, or the configured store for null. */
+  /**
+   * Returns a source store, which must not be empty, or for null the configured store, which must
+   * be mounted.
+   */
   public ReadableStore store(@Nullable SourceStore source) {
-    return source == null ? stores().store() : context.open(source);
+    if (source != null) {
+      return context.open(source);
+    }
+    requireMountedStore();
+    return stores().store();
+  }
+
+  /** Rejects a store that has lost this deployment's claim, because it would seem to be empty. */
+  public void requireMountedStore() {
+    Optional<Decision> refused = findRefusal(SOURCE_WAIT);
+    if (refused.isPresent() && refused.get().code() == Decision.Code.CLAIM_MISSING) {
+      throw new BackupException(refused.get().message(), true, null);
+    }
   }
 
   /** Returns the only way to write to the backup store or a bucket. */
@@ -449,7 +464,7 @@ public final class BackupService implements AutoCloseable {
 
   /** Opens the items of a backup. The caller prepares and closes the source. */
   public ItemSource open(BackupInfo backup) {
-    return sources.openBackup(stores().store(), backup.folder());
+    return sources.openBackup(store(null), backup.folder());
   }
 
   /**
@@ -514,7 +529,7 @@ public final class BackupService implements AutoCloseable {
     Decision opening = owner().opening(settings);
     if (!opening.serves()) {
       throw new BackupException(opening.message(), true, null);
-    } else if (settings.store().isPrivate()
+    } else if (settings.store().isRelative()
         && context.host().metadata().call(CoordinationStore::hasOtherServers)) {
       throw new BackupException(
           "Several servers share the metadata store, but each has its own backup store. Set backup.store to a bucket or to the absolute path of a shared directory.");
@@ -530,6 +545,7 @@ public final class BackupService implements AutoCloseable {
       return withLocation(request).with(Parameter.DEPLOYMENT, deployment());
     } else if (request.kind() == Kind.RESTORE) {
       requireReadableStore();
+      requireMountedStore();
     } else if (request.kind() == Kind.BACKUP || request.kind() == Kind.DELETE) {
       requireWritableStore();
     }

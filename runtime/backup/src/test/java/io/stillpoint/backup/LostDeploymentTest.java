@@ -141,6 +141,19 @@ class LostDeploymentTest extends DeploymentsFixture {
   }
 
   @Test
+  void asksBeforeGivingARehearsalDataThatItNeverHad() {
+    BackupServer rehearsal = start("rehearsal");
+    String rehearsalId = rehearsal.service.deployment();
+    recover(rehearsal, ALL);
+    saveAndLose(rehearsal);
+    first.put("Music", 1, "later");
+    backUp(first, "Music");
+    saveAndLose(first);
+
+    assertActions("Music=BLOCKED", start("third").recovery.plan(from(rehearsalId)));
+  }
+
+  @Test
   void namesLaterDeploymentOncePartOfItIsRecovered() {
     BackupServer later = start("later");
     String laterId = later.service.deployment();

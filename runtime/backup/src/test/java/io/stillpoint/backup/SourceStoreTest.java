@@ -12,6 +12,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.BackupJob.Parameter;
 import io.stillpoint.backup.admin.DisasterRecovery.Action;
 import io.stillpoint.backup.admin.DisasterRecovery.KeyStep;
+import io.stillpoint.backup.admin.DisasterRecovery.Plan;
 import io.stillpoint.backup.admin.DisasterRecovery.Request;
 import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.backup.continuous.TestArchives;
@@ -75,7 +76,9 @@ class SourceStoreTest extends DeploymentsFixture {
     staging.expect(
         staging.backups.restore("Gone$DeletedTableBackup", "System", null, source), "COMPLETED");
     staging.expect(restoreToTime(early, null, "Early"), "COMPLETED");
-    assertActions("Backed=RESTORED Gone=SKIP Music=RESTORED", recover(staging, all(null)));
+    Plan done = recover(staging, all(null));
+    assertActions("Backed=RESTORED Gone=SKIP Music=RESTORED", done);
+    assertFalse(done.toString().contains("later data"), done::toString);
     // The restored table has an archive of its own, in staging's store.
     archive(staging, "Music");
     staging.saver.run();

@@ -15,6 +15,7 @@ import io.stillpoint.backup.config.TestStores;
 import io.stillpoint.backup.continuous.TestArchives;
 import io.stillpoint.backup.monitor.BackupMonitor;
 import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
@@ -58,7 +59,7 @@ class StoreClaimTest extends DeploymentsFixture {
       Metadata metadata = production.engine.host.metadata();
       String token =
           metadata.get(MetadataCollection.STORE_OWNER, "token").orElseThrow().value().utf8();
-      Bytes released = Bytes.utf8(token.replaceFirst(",\"claimed\":\"\\w+\"", ""));
+      Bytes released = Bytes.utf8(token.replaceFirst(",\"claims\":\\[[^]]*]", ""));
       metadata.put(MetadataCollection.STORE_OWNER, "token", released);
       TestStores.unchecked(production.service.stores())
           .put("deployments/" + production.service.deployment() + ".owner", released);
@@ -69,6 +70,10 @@ class StoreClaimTest extends DeploymentsFixture {
     assertThrows(
         AdminException.class, () -> production.backups.create(ACCOUNT, "Music", "lost", 0));
     assertThrows(AdminException.class, production.backups::sync);
+    assertContains(
+        "is unavailable",
+        assertThrows(AdminException.class, () -> production.backups.restore(backup, "Copy", null))
+            .getMessage());
     production.saver.run();
     assertContains("is unavailable", health());
     assertFalse(production.saver.isStoreUsable() || Files.exists(store));
@@ -111,6 +116,42 @@ class StoreClaimTest extends DeploymentsFixture {
 
     backUp(production, "Music");
     assertEquals(1, production.backups.list().size());
+  }
+
+  @Test
+  void writesNothingThroughAnOpenStoreOnceItIsUnmounted() throws IOException {
+    BackupStore open = production.service.owner().writable(production.service.stores().settings());
+    Files.move(store, folder.resolve("unmounted"));
+
+    assertThrows(BackupException.class, () -> open.put("file", Bytes.EMPTY));
+    assertFalse(Files.exists(store));
+  }
+
+  @Test
+  void remembersItsClaimToAnEarlierStoreUnderAnySpelling() throws IOException {
+    production.saver.run();
+    useStore(production, "next");
+    production.saver.run();
+    Files.move(store, folder.resolve("unmounted"));
+
+    production.service.stores().configure(Map.of("store", store + "/./"));
+    production.saver.run();
+
+    assertContains("is unavailable", production.saver.problem().orElse(""));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"../store", "link", "link/."})
+  void refusesTheOriginalsStoreBehindARelativePath(String path) throws IOException {
+    production.saver.run();
+    BackupServer staging = detachedCopy("staging");
+    Files.createSymbolicLink(
+        Files.createDirectories(folder.resolve("staging")).resolve("link"), store);
+
+    staging.service.stores().configure(Map.of("store", path));
+    staging.saver.run();
+
+    assertContains(production.service.deployment(), staging.saver.problem().orElse(""));
   }
 
   @Test

@@ -219,7 +219,7 @@ public final class BackupStores {
       BackupSettings parsed = BackupSettings.of(values, dataFolder);
       // The value of an ignored key is not validated, and could put a secret into the job.
       Optional<String> ignored = parsed.ignoredKeys(values);
-      if (parsed.store().isPrivate() || ignored.isPresent()) {
+      if (parsed.store().isRelative() || ignored.isPresent()) {
         throw new IllegalArgumentException(
             ignored.orElse("Give an absolute directory or s3://BUCKET/PREFIX."));
       }
@@ -235,8 +235,22 @@ public final class BackupStores {
 
   /** Only {@link StoreOwner} may pass the result on. */
   BackupStore open(BackupSettings from) {
+    return encrypted(open(from.store()), from);
+  }
+
+  /**
+   * Like {@link #open}. A shared directory takes writes only while it has the deployment's token.
+   */
+  BackupStore openClaimed(BackupSettings from, String deployment) {
+    Path directory = from.store().directory();
+    return directory == null || from.store().isPrivate()
+        ? open(from)
+        : encrypted(new DirectoryStore(directory, OwnerToken.fileOf(deployment)), from);
+  }
+
+  private static BackupStore encrypted(BackupStore store, BackupSettings from) {
     return new EncryptedStore(
-        open(from.store()), from.encryptionKeys(), from.allowUnencrypted(), BackupSettings.FILE);
+        store, from.encryptionKeys(), from.allowUnencrypted(), BackupSettings.FILE);
   }
 
   /** Returns a bucket that the operator has opened to an account. */

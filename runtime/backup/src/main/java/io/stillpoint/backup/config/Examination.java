@@ -4,7 +4,9 @@ import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.engine.deployment.ownership.Decision;
 import io.stillpoint.engine.deployment.ownership.Decision.Code;
 import io.stillpoint.engine.deployment.ownership.Observation.Token;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The tokens that a check of a backup store has read, and the decision on them.
@@ -32,6 +34,20 @@ public record Examination(
   boolean needsClaim() {
     return decision.serves()
         && !settings.store().isPrivate()
-        && (token != Token.CURRENT || own.claimOn(settings.store()) != OwnerToken.Claim.HERE);
+        && (token != Token.CURRENT || !own.hasClaimed(settings.store()));
+  }
+
+  /** The row is written before the file, so it remembers a claim only once a file has been seen. */
+  Set<String> nextClaims() {
+    Set<String> claims = new HashSet<>();
+    if (own.claims() != null && own.deployments().contains(deployment)) {
+      claims.addAll(own.claims());
+    }
+    if (token == Token.CURRENT || token == Token.AHEAD) {
+      claims.add(settings.store().digest());
+    } else {
+      claims.remove(settings.store().digest());
+    }
+    return claims;
   }
 }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param deployments the deployment's ID, and those of the deployments that it was detached from
  * @param home the name of the home instance
  * @param timeline the home's timeline in this term, or null if it has none
- * @param claimed the digest of the location at which the deployment has last seen its token, or
- *     {@link #NO_CLAIM}. Null if version 0.1.0 has written this token
+ * @param claims the digests of the locations at which the deployment has seen its token. Null if
+ *     version 0.1.0 has written this token
  */
 public record OwnerToken(
     long term,
@@ -31,11 +31,10 @@ public record OwnerToken(
     Set<String> deployments,
     String home,
     @Nullable String timeline,
-    @Nullable String claimed) {
-  static final String NO_CLAIM = "";
+    @Nullable Set<String> claims) {
 
   /** Precedes all real tokens. */
-  static final OwnerToken NONE = new OwnerToken(0, 0, "", Set.of(), "", null, NO_CLAIM);
+  static final OwnerToken NONE = new OwnerToken(0, 0, "", Set.of(), "", null, Set.of());
 
   /** The key of the token's row in the metadata store. */
   static final String ROW = "token";
@@ -57,22 +56,11 @@ public record OwnerToken(
                 fields.required("deployments", setOf(TEXT), OwnerToken::deployments),
                 fields.required("home", TEXT, OwnerToken::home),
                 fields.optional("timeline", TEXT, OwnerToken::timeline),
-                fields.optional("claimed", TEXT, OwnerToken::claimed));
+                fields.optional("claims", setOf(TEXT), OwnerToken::claims));
           });
 
-  /** What a token says about a location. */
-  enum Claim {
-    HERE,
-    NOT_HERE,
-    /** Version 0.1.0 has written the token, and has named no location. */
-    UNKNOWN
-  }
-
-  Claim claimOn(StoreLocation location) {
-    if (claimed == null) {
-      return Claim.UNKNOWN;
-    }
-    return claimed.equals(location.digest()) ? Claim.HERE : Claim.NOT_HERE;
+  boolean hasClaimed(StoreLocation location) {
+    return claims != null && claims.contains(location.digest());
   }
 
   static String fileOf(String deployment) {

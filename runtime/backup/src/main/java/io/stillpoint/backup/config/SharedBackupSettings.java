@@ -72,7 +72,11 @@ public final class SharedBackupSettings implements SharedSettings {
       return;
     }
     Decision decision = owner.examineProposed(proposed).decision();
-    if (decision.code().outcome() == Decision.Outcome.REFUSE) {
+    // Only the configured store can be reclaimed, so an emptied one must be accepted first.
+    boolean returning =
+        decision.code() == Decision.Code.CLAIM_MISSING
+            && !proposed.store().equals(stores.settings().store());
+    if (decision.code().outcome() == Decision.Outcome.REFUSE && !returning) {
       throw new AdminException("Nothing was saved. " + decision.message());
     } else if (decision.serves()) {
       stores.probe(proposed);

@@ -87,19 +87,11 @@ record StoreCheck(
   }
 
   private Token absence(OwnerToken own, String deployment) {
+    // Version 0.1.0 has a token only if it has used a store, but does not say which.
     boolean remembered =
         own.deployments().contains(deployment)
-            && switch (own.claimOn(settings.store())) {
-              case HERE -> true;
-              case NOT_HERE -> false;
-              case UNKNOWN -> listsBackupsHere();
-            };
+            && (own.claims() == null || own.hasClaimed(settings.store()));
     return remembered ? Token.MISSING : Token.UNCLAIMED;
-  }
-
-  private boolean listsBackupsHere() {
-    String prefix = StoreLocation.catalogPrefix(settings.store().text());
-    return !host.metadata().list(MetadataCollection.BACKUPS, prefix, row -> row).isEmpty();
   }
 
   /** Returns the IDs of this deployment, and of those from which it was detached. */

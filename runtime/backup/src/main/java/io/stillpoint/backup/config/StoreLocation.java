@@ -8,9 +8,11 @@ import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.support.config.SettingValues;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,19 +49,37 @@ public record StoreLocation(
             secretKey));
   }
 
-  /** Returns whether the location is relative to the data folder, which servers do not share. */
-  public boolean isPrivate() {
+  /**
+   * Returns whether the location is relative to the data folder, so that each server has its own.
+   */
+  public boolean isRelative() {
     return directory != null && !Path.of(text).isAbsolute();
   }
 
-  /** Returns how the keys begin under which the catalog lists the backups of a {@link #text}. */
-  public static String catalogPrefix(String text) {
-    return digest(text) + "/";
+  /**
+   * Returns whether the location is relative, and leaves the data folder neither by {@code ..} nor
+   * by a link. Follows no link, so a mount that hangs cannot block it.
+   */
+  public boolean isPrivate() {
+    if (directory == null || !isRelative()) {
+      return false;
+    }
+    Path below = Path.of(text).normalize();
+    if (below.startsWith("..")) {
+      return false;
+    }
+    Path root = requireNonNull(directory.getRoot());
+    int dataFolderDepth = directory.getNameCount() - below.getNameCount();
+    return IntStream.rangeClosed(dataFolderDepth + 1, directory.getNameCount())
+        .noneMatch(names -> Files.isSymbolicLink(root.resolve(directory.subpath(0, names))));
   }
 
   /** Identifies this location in a claim, without revealing it. */
   String digest() {
-    return digest(s3 == null || s3.endpoint() == null ? text : text + " " + s3.endpoint());
+    if (s3 != null) {
+      return digest(s3.bucket() + "/" + s3.prefix() + " " + s3.endpoint());
+    }
+    return digest(Path.of(text).normalize().toString());
   }
 
   private static String digest(String text) {

@@ -14,7 +14,6 @@ import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.ownership.Decision;
 import io.stillpoint.engine.deployment.ownership.Decision.Code;
 import io.stillpoint.engine.deployment.ownership.Observation.Activity;
-import io.stillpoint.engine.deployment.ownership.Observation.Token;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.protocol.error.ServiceException;
@@ -179,7 +178,7 @@ public final class StoreOwner {
     if (last == null || !last.settings().equals(settings)) {
       return writable(settings);
     } else if (!last.recheck().hasPassed()) {
-      return stores.open(settings);
+      return stores.openClaimed(settings, last.deployment());
     }
     try {
       return writable(settings);
@@ -265,7 +264,7 @@ public final class StoreOwner {
 
   private BackupStore pass(BackupSettings settings, String deployment, long term) {
     passed = new Passed(settings, deployment, term, host.clock().after(RECHECK_INTERVAL));
-    return stores.open(settings);
+    return stores.openClaimed(settings, deployment);
   }
 
   /** Returns the retryable failure of work that a decision does not allow. */
@@ -283,8 +282,7 @@ public final class StoreOwner {
             && own.home().equals(home)
             && own.timeline() != null
             && !seen.newTimeline();
-    // The row is written first, so it remembers the claim only once a file has been seen.
-    boolean hasFile = seen.token() == Token.CURRENT || seen.token() == Token.AHEAD;
+
     Bytes next =
         OwnerToken.CODEC.encode(
             new OwnerToken(
@@ -294,7 +292,7 @@ public final class StoreOwner {
                 StoreCheck.family(host, seen.deployment(), own),
                 home,
                 keepsTimeline ? own.timeline() : host.timelines().readHome(),
-                hasFile ? seen.settings().store().digest() : OwnerToken.NO_CLAIM));
+                seen.nextClaims()));
     try {
       metadata.replace(COLLECTION, OwnerToken.ROW, seen.row(), next);
       stores.open(seen.settings()).put(OwnerToken.fileOf(seen.deployment()), next);

@@ -104,14 +104,6 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
   public Result execute() {
     Set<String> problems = new LinkedHashSet<>(service.maintenance().problems());
     service.stores().problem().ifPresent(problems::add);
-    // The saver's message ends with its cause, which is often listed already. Show that only once.
-    saver
-        .problem()
-        .ifPresent(
-            problem -> {
-              problems.removeIf(problem::endsWith);
-              problems.add(problem);
-            });
 
     try {
       if (!saver.hasRun()) {
@@ -122,6 +114,14 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
     } catch (StorageException | ServiceException | BackupException e) {
       problems.add(e.getMessage());
     }
+    // The saver's message ends with its cause, which is often listed already. Show that only once.
+    saver
+        .problem()
+        .ifPresent(
+            problem -> {
+              problems.removeIf(problem::endsWith);
+              problems.add(problem);
+            });
     return problems.isEmpty()
         ? new Result(Result.Status.OK, "No failed backups")
         : new Result(Result.Status.WARN, String.join(" ", problems));

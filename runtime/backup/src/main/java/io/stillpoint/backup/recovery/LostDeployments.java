@@ -26,6 +26,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -251,7 +252,10 @@ public final class LostDeployments implements FindingSource, HealthCheck {
         Set.copyOf(host.metadata().list(MetadataCollection.RECOVERED_TABLES, "", row -> row.key()));
     open.removeIf(state -> !isLost(state, survey, recovered));
     Set<String> present = open.isEmpty() ? Set.of() : presentTables(recovered, silent);
-    return open.stream().map(state -> compare(state, present)).toList();
+    return open.stream()
+        .sorted(Comparator.comparing(state -> !isPredecessor(state)))
+        .map(state -> compare(state, present))
+        .toList();
   }
 
   private boolean has(MetadataCollection collection, SavedState state) {
@@ -263,10 +267,14 @@ public final class LostDeployments implements FindingSource, HealthCheck {
     return host.originalDeployments().contains(state.deployment());
   }
 
+  private boolean isPredecessor(SavedState state) {
+    return host.predecessors().contains(state.deployment());
+  }
+
   private boolean isLost(SavedState state, Survey survey, Set<String> recovered) {
     return !survey.hasOwnState()
         || has(EARLIER, state)
-        || host.predecessors().contains(state.deployment())
+        || isPredecessor(state)
         || state.tables().stream().anyMatch(table -> recovered.contains(table.id().toString()));
   }
 
@@ -336,7 +344,10 @@ public final class LostDeployments implements FindingSource, HealthCheck {
     String missing = String.join(" and ", parts);
     String problem =
         ("The backup store has deployment %1$s (last saved %2$s, tables: %3$d), whose %4$s are"
-                + " missing here. To plan their restore, run backup:restore --all --from %1$s%5$s.")
+                + " missing here. To plan their restore, run backup:restore --all --from %1$s%5$s."
+                + (isPredecessor(state)
+                    ? " This server has lost that deployment's home; first adopt the tables that recover finds on other instances."
+                    : " If that deployment still runs, this notice ends within seconds."))
             .formatted(
                 state.deployment(),
                 state.time().truncatedTo(ChronoUnit.SECONDS),

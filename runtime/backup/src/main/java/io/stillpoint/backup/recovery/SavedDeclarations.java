@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the deployment record of a saved state, if a master key vouches for it. */
 record SavedDeclarations(RecordEvidence evidence) {
   private static final String UNVERIFIED =
-      "The saved declarations and triggers are not signed with this server's master key. Give the lost one with --master-key-file. If you have done so, they were altered.";
+      "The saved declarations and triggers are not signed with this server's master key. To apply them, give their deployment's key with --master-key-file. If you have done so, they were altered.";
 
   Declared read(Optional<SavedState> state, List<Withdrawal> deleted, @Nullable Path masterKey) {
     Optional<String> signed = state.flatMap(SavedState::record);

@@ -14,6 +14,7 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.deployment.signed.Withdrawal;
 import io.stillpoint.engine.feature.FeatureHost;
+import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.Throwables;
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * few seconds old. A source whose position follows the saved state therefore overrules it.
  */
 final class SourceSelector {
+  private static final String LATER_ORIGIN =
+      "It was recovered and never backed up, and the store has later data of the table that it came from. Choose a backup or archive with --use.";
+
   /**
    * What the store has for a table name.
    *
@@ -159,6 +163,8 @@ final class SourceSelector {
       RestoreSource latest = resolver.latest(withData(ofTable)).orElse(null);
       if (latest != null && mayBeOfClone(latest, ofTable, saved)) {
         throw Resolver.competingDeployments(ofTable);
+      } else if (latest != null && saved != null && isLaterThanRecovery(latest, saved)) {
+        return new Choice(name, null, saved, Optional.of(LATER_ORIGIN));
       } else if (latest == null && !ofTable.isEmpty()) {
         return new Choice(name, null, saved, Optional.of("Its archive has no complete base copy."));
       }
@@ -178,6 +184,15 @@ final class SourceSelector {
     }
     boolean ofSavedTable = saved != null && saved.id().equals(source.table().id());
     return ofSavedTable || (Resolver.isMixed(ofTable) && !resolver.isOwn(source));
+  }
+
+  /** Returns whether a source of a recovered table's origin has data that the table never had. */
+  private static boolean isLaterThanRecovery(RestoreSource source, SavedState.Table saved) {
+    return Deployments.originOf(saved).equals(Optional.of(source.table().id()))
+        && Optional.ofNullable(saved.definition())
+            .flatMap(table -> table.setting(RestoreSummary.SETTING))
+            .filter(summary -> summary.precedes(source.time()))
+            .isPresent();
   }
 
   /** Without a saved state, a deleted table cannot be told from a lost one. */

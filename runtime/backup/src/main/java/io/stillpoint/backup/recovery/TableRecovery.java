@@ -181,15 +181,15 @@ final class TableRecovery {
   private TableStep describeRecovered(TableInfo existing) {
     TableDefinition table = existing.definition();
     instance = existing.instance();
-    time = table.setting(RestoreSummary.SETTING).map(RestoreSummary::time).orElse(null);
+    Optional<RestoreSummary> summary = table.setting(RestoreSummary.SETTING);
+    time = summary.map(RestoreSummary::time).orElse(null);
     pausedTtl = table.setting(RestoreSummary.PAUSED_TTL).orElse("");
     if (existing.status() != TableStatus.CREATING) {
       RestoreSource source = choice.source();
       boolean outdated =
           context.request().from() != null
               && source != null
-              && time != null
-              && source.time().isAfter(time);
+              && summary.filter(restored -> restored.precedes(source.time())).isPresent();
       return step(
           Action.RESTORED,
           outdated
@@ -231,7 +231,7 @@ final class TableRecovery {
     }
     if (selector.hasForked(source)) {
       caveats.add(
-          "Its database was rolled back. For its other histories, see archive:list and --use.");
+          "Its database was rolled back or cloned. For its other histories, see archive:list and --use.");
     } else if (selector.predatesRollback(source)) {
       caveats.add(
           "Its database was rolled back or lost after this data was saved. That matters only if the"

@@ -20,7 +20,6 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.catalog.CallContext;
-import io.stillpoint.engine.deployment.ownership.Decision;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.job.JobHandler.Work;
 import io.stillpoint.engine.job.LocalJob;
@@ -185,13 +184,12 @@ public final class BackupAdmin implements Backups {
 
   @Override
   public SyncSummary sync() {
-    run(() -> service.findRefusal(Duration.ofSeconds(30)))
-        .filter(refused -> refused.code() == Decision.Code.CLAIM_MISSING)
-        .ifPresent(
-            unmounted -> {
-              throw new AdminException(unmounted.message());
+    BackupCatalog.SyncResult result =
+        run(
+            () -> {
+              service.requireMountedStore();
+              return service.maintenance().sync();
             });
-    BackupCatalog.SyncResult result = run(() -> service.maintenance().sync());
     return new SyncSummary(result.added(), result.removed(), result.problems());
   }
 

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores objects as owner-only files. The root may be a symbolic link, but no link below it is
@@ -40,10 +41,21 @@ public final class DirectoryStore implements BackupStore {
   private static final long RESERVED_BYTES = 256L << 20;
 
   private final Path root;
+  private final @Nullable String marker;
 
   /** Creates a store. The first put creates the directory. */
   public DirectoryStore(Path root) {
+    this(root, null);
+  }
+
+  /**
+   * Creates a store in a directory that may be unmounted at any time.
+   *
+   * @param marker a put fails unless the key of an object begins with this; null for no such check
+   */
+  public DirectoryStore(Path root, @Nullable String marker) {
     this.root = root.toAbsolutePath();
+    this.marker = marker;
   }
 
   @Override
@@ -51,6 +63,7 @@ public final class DirectoryStore implements BackupStore {
     Path file = resolve(key);
     Path temporary = file.resolveSibling("." + UUID.randomUUID() + ".part");
     try {
+      requireMounted();
       Platform.requireDurable(root);
       createFolder(parentOf(file));
       requireSpace(content.length());
@@ -66,8 +79,18 @@ public final class DirectoryStore implements BackupStore {
         Files.deleteIfExists(temporary);
       }
       Platform.sync(parentOf(file));
+      requireMounted();
     } catch (IOException e) {
       throw failure("write", key, e);
+    }
+  }
+
+  private void requireMounted() {
+    if (marker != null && children(marker).isEmpty()) {
+      throw new BackupException(
+          "The backup store " + root + " is unavailable: its file " + marker + " has vanished.",
+          true,
+          null);
     }
   }
 

@@ -21,7 +21,7 @@ class OwnerTokenGoldenTest {
   void tokenWithClaim() {
     assertSameBytes(
         "owner-token.claimed.json",
-        new OwnerToken(1, 7, "n1", Set.of("d1"), "main", "t1", "0123456789abcdef"),
+        new OwnerToken(1, 7, "n1", Set.of("d1"), "main", "t1", Set.of("0123456789abcdef")),
         OwnerToken.CODEC);
   }
 }

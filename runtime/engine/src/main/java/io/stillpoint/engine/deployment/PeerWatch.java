@@ -6,6 +6,7 @@ import io.stillpoint.engine.deployment.timeline.InstanceRecord;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,11 @@ final class PeerWatch {
   private static final Duration QUIET_PERIOD = Timelines.INTERVAL.multipliedBy(3);
 
   private final EngineClock clock;
+
+  /**
+   * Names the address and registered stamp at which this server, in any run, has seen a stranger.
+   */
+  private final LocalState.Section<Optional<String>> sighting;
 
   /** Null while there is no doubt. */
   private @Nullable Start start;
@@ -35,20 +41,15 @@ final class PeerWatch {
   /**
    * The database's stamp, as it was last read.
    *
-   * @param raised whether it has risen since the address and the registered stamp last changed
    * @param silence for how long it has been seen unchanged
    * @param readNanos the {@link EngineClock#nanoTime} of the read
    */
   private record Stamps(
-      String address,
-      long registered,
-      long found,
-      boolean raised,
-      Duration silence,
-      long readNanos) {}
+      String address, long registered, long found, Duration silence, long readNanos) {}
 
-  PeerWatch(EngineClock clock) {
+  PeerWatch(LocalState state, String instance, EngineClock clock) {
     this.clock = clock;
+    sighting = state.text("stranger/" + instance);
     quiet = clock.after(QUIET_PERIOD);
   }
 
@@ -74,20 +75,22 @@ final class PeerWatch {
   Activity observeStrangers(String address, long registered, long found) {
     Stamps last = stamps;
     long now = clock.nanoTime();
+    Optional<String> here = Optional.of(registered + "@" + address);
     Stamps next;
     if (last == null || !last.address().equals(address) || last.registered() != registered) {
-      next = new Stamps(address, registered, found, false, Duration.ZERO, now);
+      next = new Stamps(address, registered, found, Duration.ZERO, now);
     } else if (found != last.found()) {
-      next = new Stamps(address, registered, found, found > last.found(), Duration.ZERO, now);
+      if (found > last.found() && !sighting.get().equals(here)) {
+        sighting.setWithoutSync(here);
+      }
+      next = new Stamps(address, registered, found, Duration.ZERO, now);
     } else {
       // A long gap between two reads may be an outage, in which a stranger cannot stamp either.
       long watched = Math.min(now - last.readNanos(), Timelines.INTERVAL.toNanos());
-      next =
-          new Stamps(
-              address, registered, found, last.raised(), last.silence().plusNanos(watched), now);
+      next = new Stamps(address, registered, found, last.silence().plusNanos(watched), now);
     }
     stamps = next;
-    return Activity.of(next.raised(), next.silence().compareTo(QUIET_PERIOD) >= 0);
+    return Activity.of(sighting.get().equals(here), next.silence().compareTo(QUIET_PERIOD) >= 0);
   }
 
   /** Discards the quiet time so far, because whatever hindered a check may hinder the others. */
@@ -97,12 +100,7 @@ final class PeerWatch {
     if (last != null) {
       stamps =
           new Stamps(
-              last.address(),
-              last.registered(),
-              last.found(),
-              last.raised(),
-              Duration.ZERO,
-              clock.nanoTime());
+              last.address(), last.registered(), last.found(), Duration.ZERO, clock.nanoTime());
     }
   }
 

@@ -314,7 +314,7 @@ public final class Timelines {
         name ->
             new Tracked(
                 new Witness(state, name, backends.clock()),
-                new PeerWatch(backends.clock()),
+                new PeerWatch(state, name, backends.clock()),
                 new ReentrantLock()));
   }
 

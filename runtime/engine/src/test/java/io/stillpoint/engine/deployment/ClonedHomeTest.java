@@ -237,7 +237,7 @@ class ClonedHomeTest extends TimelineFixture {
   @Test
   @Tag("OPS-27")
   void doesNotTakeAnOutageForTheSilenceOfAStranger() {
-    PeerWatch watch = new PeerWatch(clock);
+    PeerWatch watch = new PeerWatch(first.deployment.state, "logs", clock);
     watch.observeStrangers("logs", 1, 9);
 
     clock.advance(Duration.ofMinutes(1));
@@ -277,10 +277,12 @@ class ClonedHomeTest extends TimelineFixture {
     assertFalse(staging.backends.isServing(EXTRA), "[OPS-27/stranger]");
     assertEquals(List.of(), Remedies.offered(staging.recovery));
 
+    staging.close();
     first.close();
-    staging.awaitRefusal(EXTRA, "may only be restarting");
-    Remedies.apply(staging.recovery, "instance/extra", "accept");
-    staging.awaitServing();
+    Server restarted = startOn("staging", clone);
+    restarted.awaitRefusal(EXTRA, "may only be restarting");
+    Remedies.apply(restarted.recovery, "instance/extra", "accept");
+    restarted.awaitServing();
   }
 
   @Test

@@ -45,4 +45,9 @@ public record RestoreSummary(String backupArn, String tableArn, Instant time) {
           "pausedTtl",
           attribute -> Map.of("attribute", AttributeValue.s(attribute)),
           fields -> fields.text("attribute"));
+
+  /** Returns whether the restored data is older than an instant, in the stored milliseconds. */
+  public boolean precedes(Instant other) {
+    return time.toEpochMilli() < other.toEpochMilli();
+  }
 }

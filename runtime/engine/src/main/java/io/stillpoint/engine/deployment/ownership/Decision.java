@@ -153,11 +153,11 @@ public record Decision(Code code, String message) {
         Choice.TAKE_OVER),
     CLAIM_MISSING(
         Outcome.REFUSE,
-        "The backup store {place} is unavailable: this deployment has used it, but its file {detail} is not there. If the store is not mounted, mount it. If it was emptied, run recover.",
+        "The backup store {place} is unavailable: this deployment has used it, but its file {detail} is not there. If the store is not mounted, mount it. If it was emptied or replaced, run recover.",
         Choice.RECLAIM),
     STORE_OF_RELATIVE(
         Outcome.REFUSE,
-        "The backup store {place} is used by the deployment {detail}. One of the two is a detached copy of the other, or both are of a third, so they have the same table IDs. Give this one a store of its own. If the other is gone for good, restore what you need of it, and then run backup:delete --deployment {detail} instead."),
+        "The backup store {place} is used by the deployment {detail}. One of the two is a detached copy of the other, or both are of a third, so they have the same table IDs. Give this one a store of its own. If this is already its store and the other is gone for good, restore what you need of the other. Then backup:delete --deployment {detail} deletes its saved keys and settings, and frees the store."),
     STORE_FROM_COPIED_FILE(
         Outcome.REFUSE,
         "This deployment is a detached copy, and a file in etc/ may name the original's backup store. Remove the store from that file, and choose this deployment's own with setting:set backup.store.");
