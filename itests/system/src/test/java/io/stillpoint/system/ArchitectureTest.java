@@ -194,7 +194,7 @@ class ArchitectureTest {
     "BackupStores.openBucket, BackupStores StoreOwner",
     "S3Connector.connect, BackupStores",
     "BackupStores.probe, SharedBackupSettings",
-    "DirectoryStore.<init>, BackupStores ExportFolder LocalFiles"
+    "DirectoryStore.<init>, BackupStores DirectoryStore ExportFolder LocalFiles SeedFiles"
   })
   void writesAreDecidedInOnePlace(String method, String allowed) {
     assertEquals(List.of(allowed.split(" ")), callersOf(method));
