@@ -237,9 +237,17 @@ public final class BackupService implements AutoCloseable {
     return stores().store();
   }
 
-  /** Rejects a store that has lost this deployment's claim, because it would seem to be empty. */
+  /**
+   * Rejects a store that has lost this deployment's claim, because it would seem to be empty.
+   * Accepts any while the metadata store is unavailable, when reading backups matters most.
+   */
   public void requireMountedStore() {
-    Optional<Decision> refused = findRefusal(SOURCE_WAIT);
+    Optional<Decision> refused;
+    try {
+      refused = findRefusal(SOURCE_WAIT);
+    } catch (StorageException | ServiceException e) {
+      return;
+    }
     if (refused.isPresent() && refused.get().code() == Decision.Code.CLAIM_MISSING) {
       throw new BackupException(refused.get().message(), true, null);
     }
