@@ -70,6 +70,10 @@ public final class DetachedRecord implements OriginalsDeclarations {
             .map(Withdrawal::ofTrigger)
             .toList();
     store.replaceAfterDetaching(record -> detach(record, keptInstances).without(triggers));
+    // Or recover would offer to sign the original's migrations and imports.
+    signatures.unconfirmed().stream()
+        .filter(record -> !record.key().startsWith(RecordRows.KIND + "/"))
+        .forEach(job -> store.withdraw(Withdrawal.ofInherited(job)));
   }
 
   /** Also drops the rollouts, because the active one could still declare an instance. */

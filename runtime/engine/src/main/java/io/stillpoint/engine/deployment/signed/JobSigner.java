@@ -36,7 +36,12 @@ public final class JobSigner implements RecordSigner {
 
   @Override
   public Optional<String> findProblem(SensitiveRecord record) {
-    return signatures.findProblem(withCurrentKey(record));
+    SensitiveRecord current = withCurrentKey(record);
+    return isInherited(current)
+        ? Optional.of(
+            "The record %s belongs to the deployment from which this one was detached. End its job."
+                .formatted(record.key()))
+        : signatures.findProblem(current);
   }
 
   @Override
@@ -51,7 +56,17 @@ public final class JobSigner implements RecordSigner {
 
   @Override
   public void register(String kind, Supplier<List<SensitiveRecord>> records) {
-    signatures.register(kind, () -> records.get().stream().map(this::withCurrentKey).toList());
+    signatures.register(
+        kind,
+        () ->
+            records.get().stream()
+                .map(this::withCurrentKey)
+                .filter(record -> !isInherited(record))
+                .toList());
+  }
+
+  private boolean isInherited(SensitiveRecord record) {
+    return store.withdrawn().contains(Withdrawal.ofInherited(record));
   }
 
   private SensitiveRecord withCurrentKey(SensitiveRecord record) {

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.deployment.signed;
 
+import io.stillpoint.engine.deployment.SensitiveRecord;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.UUID;
@@ -46,6 +47,11 @@ public record Withdrawal(Kind kind, String id) implements Comparable<Withdrawal>
 
   static Withdrawal ofSignature(String key) {
     return new Withdrawal(Kind.SIGNATURE, key);
+  }
+
+  /** Returns the end of a job that a detached clone has inherited, which cannot be signed again. */
+  static Withdrawal ofInherited(SensitiveRecord job) {
+    return ofSignature(job.key() + ".inherited");
   }
 
   /** Returns a revocation of a role's sessions that differs from all earlier ones. */
