@@ -70,6 +70,9 @@ public final class StoreOwner {
   /** Null unless the last check of the configured store has passed. */
   private volatile @Nullable Passed passed;
 
+  /** Unlike {@link #passed}, this includes a store whose claim could not be written. */
+  private volatile @Nullable BackupSettings allowed;
+
   /** Null unless the last {@link #watch} has found the store ahead. */
   private volatile @Nullable Watch watch;
 
@@ -94,15 +97,19 @@ public final class StoreOwner {
     return check(settings).opening();
   }
 
-  /** Returns whether the last check has passed, and was of these settings. Does not block. */
-  public boolean hasPassed(BackupSettings settings) {
-    Passed last = passed;
-    return last != null && last.settings().equals(settings);
+  /**
+   * Returns whether the last {@link #examine} was of these settings, and allowed writes. Does not
+   * block.
+   */
+  public boolean wasAllowed(BackupSettings settings) {
+    return settings.equals(allowed);
   }
 
-  /** Compares the tokens and decides. Changes nothing. */
+  /** Compares the tokens and decides. Writes nothing. */
   public Examination examine(BackupSettings settings) {
-    return check(settings).examine(rivals(null));
+    Examination seen = check(settings).examine(rivals(null));
+    allowed = seen.decision().serves() ? settings : null;
+    return seen;
   }
 
   /** Like {@link #examine}, for a store that an operator is about to declare. */

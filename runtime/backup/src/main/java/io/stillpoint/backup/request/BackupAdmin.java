@@ -298,7 +298,7 @@ public final class BackupAdmin implements Backups {
           settings.buckets().values().stream()
               .map(bucket -> bucket.location().directory())
               .filter(folder -> folder != null && Files.isWritable(folder));
-      boolean ours = settings.store().isPrivate() || service.owner().hasPassed(settings);
+      boolean ours = settings.store().isPrivate() || service.owner().wasAllowed(settings);
       return Stream.concat(Stream.ofNullable(ours ? settings.store().directory() : null), buckets)
           .toList();
     } catch (BackupException e) {
