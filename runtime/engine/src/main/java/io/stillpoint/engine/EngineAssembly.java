@@ -37,6 +37,7 @@ import io.stillpoint.engine.item.write.ItemWriter;
 import io.stillpoint.engine.item.write.TokenSweeper;
 import io.stillpoint.engine.item.write.TransactionWriter;
 import io.stillpoint.engine.item.write.WriteCommitter;
+import io.stillpoint.engine.metering.CapacityMeter;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.protocol.expression.ExpressionCache;
 import io.stillpoint.protocol.memory.MemoryBudget;

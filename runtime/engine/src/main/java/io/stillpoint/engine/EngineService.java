@@ -10,6 +10,7 @@ import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.engine.admin.RequestCounts;
 import io.stillpoint.engine.admin.RequestStatistics;
 import io.stillpoint.engine.admin.Usage;
+import io.stillpoint.engine.audit.RequestAuditor;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -27,11 +28,13 @@ import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.dynamodb.usage.UsageTracker;
 import io.stillpoint.engine.feature.Features;
+import io.stillpoint.engine.metering.CapacityMeter;
+import io.stillpoint.engine.metering.FailingTables;
+import io.stillpoint.engine.metering.RequestRecorder;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
-import io.stillpoint.engine.server.SharedInstancesCheck;
 import io.stillpoint.engine.table.lifecycle.TableListeners;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
@@ -40,7 +43,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -68,7 +70,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
   private static final Logger LOG = LoggerFactory.getLogger(EngineService.class);
 
   /** The time allowed for a call. */
-  static final Duration TIMEOUT = Duration.ofSeconds(5);
+  public static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration PRUNE_INTERVAL = Duration.ofSeconds(1);
   private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
@@ -85,7 +87,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
   private final RegistryCache registrations;
   private final Scheduler scheduler;
   private volatile @Nullable SecurityTokenService tokenService;
-  private volatile BooleanSupplier readyAmongPeers = () -> true;
+  private volatile PeerReadiness readyAmongPeers = () -> true;
 
   /**
    * Whether the sweeper knows the existing tables, which may hold tokens from before this start.
@@ -166,8 +168,8 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
 
   /** Makes readiness depend on the other servers. An embedded engine may omit the call. */
   @Reference
-  public void setSharedInstances(SharedInstancesCheck check) {
-    readyAmongPeers = check::isReady;
+  public void setPeerReadiness(PeerReadiness peers) {
+    readyAmongPeers = peers;
   }
 
   /** Makes the engine answer STS too. An embedded engine may omit the call. */
@@ -194,7 +196,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
 
   @Override
   public boolean isReady() {
-    return registrations.isReady() && authenticator.isReady() && readyAmongPeers.getAsBoolean();
+    return registrations.isReady() && authenticator.isReady() && readyAmongPeers.isReady();
   }
 
   @Override

@@ -1,2 +1,2 @@
-/** The component that serves requests, and the assembly of the request path behind it. */
+/** Wires the request path together, and publishes it as a component. */
 package io.stillpoint.engine;

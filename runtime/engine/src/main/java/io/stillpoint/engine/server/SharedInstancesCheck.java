@@ -1,5 +1,6 @@
 package io.stillpoint.engine.server;
 
+import io.stillpoint.engine.PeerReadiness;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.catalog.RegistryCache;
@@ -25,9 +26,9 @@ import org.osgi.service.component.annotations.Reference;
  * is here. Otherwise the database may be down for all. Thread-safe, and never blocks.
  */
 @Component(
-    service = {SharedInstancesCheck.class, HealthCheck.class},
+    service = {SharedInstancesCheck.class, PeerReadiness.class, HealthCheck.class},
     property = {"hc.name=shared instances", "hc.tags=ready"})
-public final class SharedInstancesCheck implements HealthCheck {
+public final class SharedInstancesCheck implements PeerReadiness, HealthCheck {
   private final BackendDirectory backends;
   private final Metadata metadata;
   private final RegistryCache tables;
@@ -73,6 +74,7 @@ public final class SharedInstancesCheck implements HealthCheck {
     }
   }
 
+  @Override
   public boolean isReady() {
     return problem().isEmpty();
   }

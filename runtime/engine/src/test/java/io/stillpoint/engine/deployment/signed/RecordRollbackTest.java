@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.access.KeyRing;
+import io.stillpoint.engine.access.OperatorAdmin;
 import io.stillpoint.engine.access.TestKeys;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Declaration;
@@ -17,7 +18,6 @@ import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.engine.admin.RecoveryPlan;
 import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
 import io.stillpoint.engine.deployment.masterkey.SignatureFindings;
-import io.stillpoint.engine.rollouts.OperatorAdmin;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.engine.testing.TestBackend;

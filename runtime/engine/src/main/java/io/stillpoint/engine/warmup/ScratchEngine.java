@@ -1,6 +1,9 @@
-package io.stillpoint.engine;
+package io.stillpoint.engine.warmup;
 
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.EngineAssembly;
+import io.stillpoint.engine.EngineService;
+import io.stillpoint.engine.audit.RequestAuditor;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.settings.EngineSettings;
@@ -17,6 +20,9 @@ import io.stillpoint.engine.dynamodb.dispatch.SlowRequestLog;
 import io.stillpoint.engine.dynamodb.explain.RecentDenials;
 import io.stillpoint.engine.dynamodb.quota.Quotas;
 import io.stillpoint.engine.dynamodb.usage.UsageTracker;
+import io.stillpoint.engine.metering.CapacityMeter;
+import io.stillpoint.engine.metering.FailingTables;
+import io.stillpoint.engine.metering.RequestRecorder;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Role;
 import io.stillpoint.engine.request.WarmUp;

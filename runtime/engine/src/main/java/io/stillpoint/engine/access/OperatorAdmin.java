@@ -1,4 +1,4 @@
-package io.stillpoint.engine.rollouts;
+package io.stillpoint.engine.access;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.AdminErrors;

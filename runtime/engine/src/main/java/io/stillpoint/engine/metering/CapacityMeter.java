@@ -1,4 +1,4 @@
-package io.stillpoint.engine;
+package io.stillpoint.engine.metering;
 
 import static java.util.Objects.requireNonNull;
 

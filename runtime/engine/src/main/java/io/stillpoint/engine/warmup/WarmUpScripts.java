@@ -1,4 +1,4 @@
-package io.stillpoint.engine;
+package io.stillpoint.engine.warmup;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.request.WarmUp.Sample;

@@ -1,4 +1,4 @@
-package io.stillpoint.engine;
+package io.stillpoint.engine.warmup;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;

@@ -1,4 +1,4 @@
-package io.stillpoint.engine;
+package io.stillpoint.engine.metering;
 
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.time.EngineClock;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each operation is judged alone, so that successful reads do not hide failing writes.
  */
-final class FailingTables {
+public final class FailingTables {
   private static final int MIN_FAILURES = 3;
 
   /** A fault of one index, or of some items, fails only a part of the requests. */
@@ -43,7 +43,7 @@ final class FailingTables {
 
   /** Finds a table's instance without blocking. */
   @FunctionalInterface
-  interface Locator {
+  public interface Locator {
     /** Returns empty if the table is unknown, or its instance does not serve or has a problem. */
     Optional<String> healthyInstance(String account, String table);
   }
@@ -89,7 +89,7 @@ final class FailingTables {
   private final Locator locator;
   private final Map<Kind, Episode> episodes = new ConcurrentHashMap<>();
 
-  FailingTables(EngineClock clock, Locator locator) {
+  public FailingTables(EngineClock clock, Locator locator) {
     this.clock = clock;
     this.locator = locator;
   }
@@ -146,7 +146,7 @@ final class FailingTables {
    * Forgets the failures that have ended, and those that an outage explains. Call it often, so that
    * the first failures of an outage are not reported after it.
    */
-  void prune() {
+  public void prune() {
     long now = clock.nanoTime();
     episodes
         .entrySet()
@@ -180,7 +180,7 @@ final class FailingTables {
         && other.tables().containsAll(failing.tables());
   }
 
-  List<String> describe() {
+  public List<String> describe() {
     List<Finding> findings = findings();
     List<String> messages = new ArrayList<>();
     findings.stream()
@@ -202,7 +202,7 @@ final class FailingTables {
             episode.cause());
   }
 
-  List<Metric> metrics() {
+  public List<Metric> metrics() {
     return findings().stream()
         .map(Finding::kind)
         .flatMap(

@@ -1,7 +1,8 @@
-package io.stillpoint.engine;
+package io.stillpoint.engine.metering;
 
 import io.stillpoint.engine.admin.RequestCounts;
 import io.stillpoint.engine.admin.RequestStatistics;
+import io.stillpoint.engine.audit.RequestAuditor;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.dispatch.RequestListener;
 import io.stillpoint.engine.dynamodb.usage.UsageTracker;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Counts and audits completed requests (OPS-7). Thread-safe. */
-final class RequestRecorder implements RequestListener {
+public final class RequestRecorder implements RequestListener {
   private static final double NANOS_PER_SECOND = 1e9;
   private static final long[] BOUNDS_NANOS =
       RequestStatistics.BUCKET_BOUNDS.stream()
@@ -33,7 +34,7 @@ final class RequestRecorder implements RequestListener {
   private final FailingTables failingTables;
   private final Map<String, Map<String, Series>> byInstanceAndOperation = new ConcurrentHashMap<>();
 
-  RequestRecorder(UsageTracker usage, FailingTables failingTables, RequestAuditor auditor) {
+  public RequestRecorder(UsageTracker usage, FailingTables failingTables, RequestAuditor auditor) {
     this.usage = usage;
     this.failingTables = failingTables;
     this.auditor = auditor;
@@ -75,7 +76,7 @@ final class RequestRecorder implements RequestListener {
             .computeIfAbsent(operation, key -> new Series());
   }
 
-  List<RequestCounts> counts() {
+  public List<RequestCounts> counts() {
     List<RequestCounts> counts = new ArrayList<>();
     byInstanceAndOperation.forEach(
         (instance, byOperation) ->

@@ -1,4 +1,4 @@
-package io.stillpoint.engine;
+package io.stillpoint.engine.metering;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,10 +1,8 @@
-package io.stillpoint.engine;
+package io.stillpoint.engine.feature;
 
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.feature.Feature;
-import io.stillpoint.engine.feature.Features;
 import io.stillpoint.engine.table.recovery.Inventory;
 import io.stillpoint.engine.table.recovery.TableCopies;
 import io.stillpoint.format.table.TableDefinition;

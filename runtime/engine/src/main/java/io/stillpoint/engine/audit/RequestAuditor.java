@@ -1,4 +1,4 @@
-package io.stillpoint.engine;
+package io.stillpoint.engine.audit;
 
 import io.stillpoint.engine.backend.settings.EngineSettings.AuditData;
 import io.stillpoint.engine.dynamodb.Call;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Records API requests in the audit trail (OPS-10). An operation is a control-plane change if it
  * needs the admin role. Error messages are left out, because they may quote items. Thread-safe.
  */
-final class RequestAuditor {
+public final class RequestAuditor {
   /** The members of a control-plane request whose text is safe to record. */
   private static final Pattern IDENTIFIER =
       Pattern.compile(".*(Name|Arn|Bucket|Prefix)|BillingMode");
@@ -36,7 +36,7 @@ final class RequestAuditor {
   private final Supplier<AuditData> auditData;
   private final RecentDenials denials;
 
-  RequestAuditor(
+  public RequestAuditor(
       Authenticator authenticator, Supplier<AuditData> auditData, RecentDenials denials) {
     this.authenticator = authenticator;
     this.auditData = auditData;
@@ -44,7 +44,7 @@ final class RequestAuditor {
   }
 
   /** Records a completed request, if it belongs in the trail. Otherwise allocates nothing. */
-  void record(
+  public void record(
       Request request,
       @Nullable ApiOperation operation,
       Json.@Nullable Obj body,

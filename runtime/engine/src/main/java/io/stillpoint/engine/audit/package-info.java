@@ -1,0 +1,2 @@
+/** Records API requests in the audit trail. */
+package io.stillpoint.engine.audit;
