@@ -29,8 +29,14 @@
     <module>postgres-bundle</module>
     <module>sqlite-bundle</module>
     <module>itests/safeguards</module>
-    <module>runtime/plugins</module>
+    <module>runtime/policy</module>
+    <module>runtime/engine-api</module>
+    <module>runtime/instances</module>
+    <module>runtime/deployment</module>
+    <module>runtime/access</module>
     <module>runtime/engine</module>
+    <module>runtime/rollouts</module>
+    <module>runtime/plugins</module>
     <module>runtime/backup</module>
     <module>runtime/migration</module>
     <module>runtime/triggers</module>
@@ -179,6 +185,60 @@
       <dependency>
         <groupId>io.stillpoint</groupId>
         <artifactId>stillpoint-plugins</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-policy</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-policy</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-engine-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-instances</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-instances</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-deployment</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-deployment</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-access</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-access</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-rollouts</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -26,19 +26,7 @@
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-engine</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-backup</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-migration</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-triggers</artifactId>
+      <artifactId>stillpoint-engine-api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>
@@ -149,6 +137,11 @@
       <scope>test</scope>
     </dependency>
     <!-- Provides the metadata store for tests that run real jobs. -->
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-engine</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-sqlite</artifactId>

@@ -10,7 +10,7 @@
 
   <artifactId>stillpoint-engine</artifactId>
   <name>Stillpoint engine</name>
-  <description>Table semantics, the backend directory and the control plane</description>
+  <description>DynamoDB's semantics, and the background work on tables</description>
 
   <properties>
     <!-- The swap tests take longest, so they start early. -->
@@ -20,55 +20,35 @@
   <dependencies>
     <dependency>
       <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-backend-support</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-server-support</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-format</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-protocol</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.github.ben-manes.caffeine</groupId>
-      <artifactId>caffeine</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.felix</groupId>
-      <artifactId>org.apache.felix.healthcheck.api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.bucket4j</groupId>
-      <artifactId>bucket4j_jdk17-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.nimbusds</groupId>
-      <artifactId>nimbus-jose-jwt</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
+      <artifactId>stillpoint-access</artifactId>
     </dependency>
     <dependency>
       <groupId>org.osgi</groupId>
       <artifactId>org.osgi.service.component.annotations</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.osgi</groupId>
-      <artifactId>org.osgi.annotation.bundle</artifactId>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-policy</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.osgi</groupId>
-      <artifactId>org.osgi.annotation.versioning</artifactId>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-instances</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-deployment</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-access</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>

@@ -23,7 +23,7 @@
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-engine</artifactId>
+      <artifactId>stillpoint-engine-api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>

@@ -19,7 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-engine</artifactId>
+      <artifactId>stillpoint-engine-api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>

@@ -8,10 +8,7 @@ module io.stillpoint.console {
   requires io.prometheus.metrics.instrumentation.jvm;
   requires io.prometheus.metrics.model;
   requires io.prometheus.writer.text;
-  requires io.stillpoint.backup;
-  requires io.stillpoint.engine;
-  requires io.stillpoint.migration;
-  requires io.stillpoint.triggers;
+  requires io.stillpoint.engine.api;
   requires io.stillpoint.listener;
   requires io.stillpoint.plugins;
   requires io.stillpoint.server;

@@ -24,7 +24,6 @@ module io.stillpoint.backup {
   requires static org.osgi.annotation.versioning;
   requires static org.osgi.service.component.annotations;
 
-  exports io.stillpoint.backup.admin;
   exports io.stillpoint.backup.store;
 
   // A migration can begin with an export of its source.

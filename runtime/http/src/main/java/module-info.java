@@ -1,7 +1,7 @@
 /** The HTTP endpoint. */
 @org.jspecify.annotations.NullMarked
 module io.stillpoint.http {
-  requires io.stillpoint.engine;
+  requires io.stillpoint.engine.api;
   requires io.stillpoint.listener;
   requires io.stillpoint.server;
   requires io.stillpoint.support;

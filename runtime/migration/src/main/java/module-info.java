@@ -14,6 +14,5 @@ module io.stillpoint.migration {
   requires static org.osgi.annotation.versioning;
   requires static org.osgi.service.component.annotations;
 
-  exports io.stillpoint.migration.admin;
   exports io.stillpoint.migration.client;
 }

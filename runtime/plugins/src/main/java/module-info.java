@@ -1,7 +1,7 @@
 /** Verifies, installs and updates backend bundles. */
 @org.jspecify.annotations.NullMarked
 module io.stillpoint.plugins {
-  requires io.stillpoint.engine;
+  requires io.stillpoint.engine.api;
   requires io.stillpoint.server;
   requires io.stillpoint.support;
   requires java.xml;

@@ -12,9 +12,5 @@ module io.stillpoint.triggers {
   requires org.slf4j;
   requires static org.apache.felix.framework;
   requires static org.jspecify;
-  requires static org.osgi.annotation.bundle;
-  requires static org.osgi.annotation.versioning;
   requires static org.osgi.service.component.annotations;
-
-  exports io.stillpoint.triggers.admin;
 }
