@@ -10,7 +10,7 @@
 
   <artifactId>stillpoint-rollouts</artifactId>
   <name>Stillpoint rollouts</name>
-  <description>Applies changes to the servers in turn, lists the servers, and warms one up</description>
+  <description>Applies changes to the servers in turn, and lists the servers</description>
 
   <properties>
     <unit.test.forks>1</unit.test.forks>

@@ -20,4 +20,50 @@ module io.stillpoint.engine {
   requires static org.apache.felix.framework;
   requires static org.jspecify;
   requires static org.osgi.service.component.annotations;
+
+  exports io.stillpoint.engine to
+      io.stillpoint.engine.rollouts;
+  exports io.stillpoint.engine.catalog to
+      io.stillpoint.backup,
+      io.stillpoint.engine.rollouts,
+      io.stillpoint.migration,
+      io.stillpoint.triggers;
+  exports io.stillpoint.engine.catalog.index to
+      io.stillpoint.migration;
+  exports io.stillpoint.engine.changelog to
+      io.stillpoint.backup,
+      io.stillpoint.triggers;
+  exports io.stillpoint.engine.changelog.stream to
+      io.stillpoint.triggers;
+  exports io.stillpoint.engine.dynamodb to
+      io.stillpoint.backup,
+      io.stillpoint.triggers;
+  exports io.stillpoint.engine.dynamodb.table to
+      io.stillpoint.backup,
+      io.stillpoint.migration;
+  exports io.stillpoint.engine.feature to
+      io.stillpoint.backup,
+      io.stillpoint.migration,
+      io.stillpoint.triggers;
+  exports io.stillpoint.engine.item.write to
+      io.stillpoint.backup,
+      io.stillpoint.migration;
+  exports io.stillpoint.engine.job to
+      io.stillpoint.backup,
+      io.stillpoint.engine.rollouts,
+      io.stillpoint.migration,
+      io.stillpoint.triggers;
+  exports io.stillpoint.engine.job.transfer to
+      io.stillpoint.backup,
+      io.stillpoint.engine.rollouts,
+      io.stillpoint.migration,
+      io.stillpoint.triggers;
+  exports io.stillpoint.engine.snapshot to
+      io.stillpoint.backup;
+  exports io.stillpoint.engine.table.lifecycle to
+      io.stillpoint.engine.rollouts;
+  exports io.stillpoint.engine.table.recovery to
+      io.stillpoint.engine.rollouts;
+  exports io.stillpoint.engine.warmup to
+      io.stillpoint.engine.rollouts;
 }

@@ -2,8 +2,8 @@
  * What a server does as one of several.
  *
  * <p>A rollout applies a change, such as a plugin update, to each server in turn, and undoes it if
- * a server fails. This module also lists the servers, compares their health, and warms up a
- * starting server while the others serve. The engine works without it.
+ * a server fails. This module also lists the servers, and compares their health. The engine works
+ * without it.
  */
 @org.jspecify.annotations.NullMarked
 module io.stillpoint.engine.rollouts {

@@ -8,13 +8,18 @@ import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.module.ModuleFinder;
+import java.lang.module.ModuleReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,9 +34,9 @@ class ModulePathIT {
   private static final Path DESCRIPTOR = Path.of("src/test/resources/application/module-info.java");
   private static final Path SOURCE = DESCRIPTOR.resolveSibling("check/Check.java");
 
-  /** An import from the engine or the backend. The groups are the package and its module. */
+  /** An import from the engine or the backend. The group is the package. */
   private static final Pattern IMPORT =
-      Pattern.compile("import ((io\\.stillpoint\\.(?:engine|sqlite))[a-z.]*)\\.[A-Z]");
+      Pattern.compile("import (io\\.stillpoint\\.(?:engine|sqlite)[a-z.]*)\\.[A-Z]");
 
   @TempDir Path folder;
   private final StringWriter diagnostics = new StringWriter();
@@ -77,11 +82,18 @@ class ModulePathIT {
    * Services does in a server. Their packages are not exported.
    */
   private static List<String> componentExports() throws IOException {
+    Map<String, String> modules = new HashMap<>();
+    Path[] jars =
+        Stream.of(dependencies().split(File.pathSeparator)).map(Path::of).toArray(Path[]::new);
+    for (ModuleReference module : ModuleFinder.of(jars).findAll()) {
+      module.descriptor().packages().forEach(name -> modules.put(name, module.descriptor().name()));
+    }
     return IMPORT
         .matcher(Files.readString(SOURCE))
         .results()
-        .map(match -> "--add-exports=" + match.group(2) + "/" + match.group(1) + "=" + APPLICATION)
+        .map(match -> match.group(1))
         .distinct()
+        .map(name -> "--add-exports=" + modules.get(name) + "/" + name + "=" + APPLICATION)
         .toList();
   }
 

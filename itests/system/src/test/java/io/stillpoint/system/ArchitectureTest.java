@@ -38,14 +38,18 @@ class ArchitectureTest {
   private static final String PROJECT = "io.stillpoint.";
   private static final String ENGINE = PROJECT + "engine.";
 
-  /**
-   * The engine's packages, from the top layer down. Each name includes its subpackages. The classes
-   * of the root package are above them all.
-   */
+  /** Stands for the engine's root package, without its subpackages. */
+  private static final String ROOT = "root";
+
+  /** The engine's packages, from the top layer down. Each name includes its subpackages. */
   private static final List<String> ENGINE_LAYERS =
       List.of(
           "server",
           "rollouts",
+          "warmup",
+          ROOT,
+          "metering",
+          "audit",
           "feature",
           "dynamodb",
           "access",
@@ -212,16 +216,17 @@ class ArchitectureTest {
 
   @Test
   void engineLayersDoNotDependOnHigherLayers() {
-    List<String> higher = new ArrayList<>(List.of(PROJECT + "engine"));
+    List<String> higher = new ArrayList<>();
     for (String layer : ENGINE_LAYERS) {
+      String packages = layer.equals(ROOT) ? PROJECT + "engine" : ENGINE + layer + "..";
       noClasses()
           .that()
-          .resideInAPackage(ENGINE + layer + "..")
+          .resideInAPackage(packages)
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(higher.toArray(String[]::new))
           .check(main);
-      higher.add(ENGINE + layer + "..");
+      higher.add(packages);
     }
   }
 

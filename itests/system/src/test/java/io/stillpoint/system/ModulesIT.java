@@ -37,7 +37,17 @@ class ModulesIT {
 
   /** The modules that the engine's bundle joins. The bundle itself has no descriptor. */
   private static final List<Path> ENGINE_MODULES =
-      Stream.of("engine", "backup", "migration", "triggers")
+      Stream.of(
+              "engine",
+              "policy",
+              "engine-api",
+              "instances",
+              "deployment",
+              "access",
+              "rollouts",
+              "backup",
+              "migration",
+              "triggers")
           .map(
               name ->
                   Path.of(System.getProperty("stillpoint.root"), "runtime", name, "target/classes"))

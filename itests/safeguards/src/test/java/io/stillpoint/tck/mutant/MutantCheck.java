@@ -28,6 +28,10 @@ public final class MutantCheck {
           "sqlite-bundle/src/test",
           "postgres-bundle/src/test",
           "mongodb-bundle/src/test",
+          "runtime/policy/src/test",
+          "runtime/instances/src/test",
+          "runtime/deployment/src/test",
+          "runtime/access/src/test",
           "runtime/engine/src/test",
           "runtime/backup/src/test",
           "runtime/migration/src/test");

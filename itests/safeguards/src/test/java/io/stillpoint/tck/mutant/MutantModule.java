@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** A module whose sources can be mutated: a backend or the engine. */
 public enum MutantModule {
@@ -15,7 +16,15 @@ public enum MutantModule {
   CASSANDRA("cassandra", "cassandra-bundle"),
   /** A test fixture, whose sources have the prefix {@code hooks/}. */
   ROCKSDB("rocksdb", "itests/safeguards"),
-  ENGINE("engine", "runtime/engine");
+  ENGINE(
+      "engine",
+      "runtime/engine",
+      "runtime/policy",
+      "runtime/engine-api",
+      "runtime/instances",
+      "runtime/deployment",
+      "runtime/access",
+      "runtime/rollouts");
 
   /** The project root. Modules that run mutants are two folders below it. */
   static final Path ROOT = Path.of("..", "..");
@@ -23,11 +32,11 @@ public enum MutantModule {
   private static final String MAIN = "/src/main/java/io/stillpoint/";
 
   private final String name;
-  private final String folder;
+  private final List<String> folders;
 
-  MutantModule(String name, String folder) {
+  MutantModule(String name, String... folders) {
     this.name = name;
-    this.folder = folder;
+    this.folders = List.of(folders);
   }
 
   /** Resolves a {@link Mutant.Edit#file()}. */
@@ -40,9 +49,17 @@ public enum MutantModule {
           case "support" -> "runtime/backend-support" + MAIN + file;
           case "metadata" -> "runtime/server-support" + MAIN + "server/" + file;
           case "backup", "migration", "triggers" -> "runtime/" + parts[0] + MAIN + file;
-          case "hooks" -> folder + "/src/test/java/" + tckPackage().replace('.', '/') + parts[1];
-          default -> folder + MAIN + name + "/" + file;
+          case "hooks" ->
+              folders.get(0) + "/src/test/java/" + tckPackage().replace('.', '/') + parts[1];
+          default -> folderWith(MAIN + name + "/" + file) + MAIN + name + "/" + file;
         });
+  }
+
+  private String folderWith(String source) {
+    return folders.stream()
+        .filter(folder -> Files.exists(ROOT.resolve(folder + source)))
+        .findFirst()
+        .orElse(folders.get(0));
   }
 
   /** Reads a source file from the checkout or, on an installed server, from the TCK's test jar. */

@@ -6,19 +6,31 @@ import io.stillpoint.engine.admin.Servers.Status;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.ServerRegistry.Peer;
 import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.engine.warmup.PeerCoverage;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.util.Collection;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 
-/** Tells whether clients can do without this server. Thread-safe. */
-public record ServingPeers(ServerRegistry servers, EngineClock clock) {
+/** Reads from the other servers' reports whether they can stand in for this one. */
+@Component(service = PeerCoverage.class)
+public final class ServingPeers implements PeerCoverage {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration MAX_AGE =
       ServerRegistry.HEARTBEAT_INTERVAL.multipliedBy(2).plusSeconds(1);
 
-  /**
-   * Returns whether another server is known to be ready, and to serve all these instances. Blocks.
-   */
+  private final ServerRegistry servers;
+  private final EngineClock clock;
+
+  @Activate
+  public ServingPeers(@Reference ServerRegistry servers, @Reference EngineClock clock) {
+    this.servers = servers;
+    this.clock = clock;
+  }
+
+  @Override
   public boolean cover(Collection<String> instances) {
     try {
       return servers.livePeers(Deadline.after(TIMEOUT)).stream()

@@ -10,10 +10,8 @@ import io.stillpoint.engine.backend.probe.ProbeTables;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.deployment.Metadata;
-import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.request.WarmUp;
-import io.stillpoint.engine.server.ServingPeers;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.SystemTables;
@@ -47,7 +45,7 @@ public final class WarmUpService implements WarmUp.Source {
   private final Metadata metadata;
   private final NameRegistry registry;
   private final TableOperations operations;
-  private final ServingPeers peers;
+  private final PeerCoverage peers;
 
   @Activate
   public WarmUpService(
@@ -55,12 +53,12 @@ public final class WarmUpService implements WarmUp.Source {
       @Reference Metadata metadata,
       @Reference NameRegistry registry,
       @Reference TableOperations operations,
-      @Reference ServerRegistry servers) {
+      @Reference PeerCoverage peers) {
     this.backends = backends;
     this.metadata = metadata;
     this.registry = registry;
     this.operations = operations;
-    peers = new ServingPeers(servers, backends.clock());
+    this.peers = peers;
   }
 
   @Override
