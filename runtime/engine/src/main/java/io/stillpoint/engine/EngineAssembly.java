@@ -86,7 +86,7 @@ public final class EngineAssembly implements AutoCloseable {
       Function<String, MemoryBudget> responseBudgets) {
 
     TableAccess access = new TableAccess(backends, tables, workers);
-    tokenSweeper = new TokenSweeper(access, backends.batchSizers(), clock);
+    tokenSweeper = new TokenSweeper(access, backends.budget(), clock);
     ItemEvaluator evaluator = new ItemEvaluator(evaluators::forAccount);
     WriteCommitter committer = new WriteCommitter(workers, evaluator);
     TransactionAffinity affinity = new TransactionAffinity(metadata, clock);

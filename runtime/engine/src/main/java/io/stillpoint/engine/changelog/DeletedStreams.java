@@ -119,7 +119,9 @@ public final class DeletedStreams {
     ChangeLog copy =
         new ChangeLog(log.table(), log.storage(), log.deadlines(), new HeadLocator(), holder);
     BatchSizer sizer =
-        backends.batchSizers().get(log.table().instance(), table, "save log", MAX_CHUNKS_PER_LOAD);
+        backends
+            .budget()
+            .batchSizer(log.table().instance(), table, "save log", MAX_CHUNKS_PER_LOAD);
     long next = progress.getOrDefault(table, head.first());
     while (next < head.next()) {
       long from = next;

@@ -34,7 +34,7 @@ public final class BackendDirectory {
   private final BackendServices services;
   private final InstanceAdmission admission;
   private final RequestSuspensions suspensions;
-  private final BatchSizers batchSizers = new BatchSizers();
+
   private final JobBudget budget;
 
   /** Creates a directory whose instances serve only after {@link InstanceAdmission}. */
@@ -67,10 +67,6 @@ public final class BackendDirectory {
 
   public InstanceAdmission admission() {
     return admission;
-  }
-
-  public BatchSizers batchSizers() {
-    return batchSizers;
   }
 
   public JobBudget budget() {

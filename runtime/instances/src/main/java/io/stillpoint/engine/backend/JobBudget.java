@@ -1,11 +1,15 @@
 package io.stillpoint.engine.backend;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.support.concurrent.BatchSizer;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +54,9 @@ public final class JobBudget {
 
   private static final int MIN_HELPERS = 2;
   private static final int MAX_HELPERS = 32;
+  private static final Duration SIZER_RETENTION = Duration.ofHours(1);
+
+  private record SizerKey(String instance, TableId table, String work) {}
 
   /**
    * The kinds of work, by what they need. Each one that takes heap shares has its own, so that a
@@ -91,6 +98,10 @@ public final class JobBudget {
   private final BackendDirectory backends;
   private final long sharesPerCategory;
   private final Scheduler helpers;
+
+  /** The batch sizes that this server has learned, which outlive one attempt of a job. */
+  private final Cache<SizerKey, BatchSizer> sizers =
+      Caffeine.newBuilder().expireAfterAccess(SIZER_RETENTION).executor(Runnable::run).build();
 
   /** The claims that hold or await a slot, oldest first. Guarded by this, like their fields. */
   private final List<Claim> slotQueue = new ArrayList<>();
@@ -146,6 +157,17 @@ public final class JobBudget {
             ? 1
             : current.properties().slots() / 2 / Math.max(1, holders(instance).size());
     return Math.max(1, Math.min(share, Threads.forBackgroundWork()));
+  }
+
+  /**
+   * Returns the sizer for one kind of work on one copy of a table. Call this for each batch,
+   * because a sizer that nobody asks for is forgotten after an hour.
+   *
+   * @param work names batches whose entries cost about the same
+   * @param max the most entries in a batch; the same for each call with this name
+   */
+  public BatchSizer batchSizer(String instance, TableId table, String work, int max) {
+    return sizers.get(new SizerKey(instance, table, work), key -> new BatchSizer(max));
   }
 
   /** Returns the status message of a job that waits for a slot. */

@@ -12,7 +12,7 @@ import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.backend.BatchSizers;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
@@ -47,15 +47,15 @@ public final class TokenSweeper {
   private record Table(String account, String name) {}
 
   private final TableAccess access;
-  private final BatchSizers sizers;
+  private final JobBudget budget;
   private final InstantSource clock;
   private final Set<Table> tables = ConcurrentHashMap.newKeySet();
 
   /** When the last finished sweep began. */
   private volatile Instant sweptUntil;
 
-  public TokenSweeper(TableAccess access, BatchSizers sizers, InstantSource clock) {
-    this.sizers = sizers;
+  public TokenSweeper(TableAccess access, JobBudget budget, InstantSource clock) {
+    this.budget = budget;
     this.access = access;
     this.clock = clock;
     sweptUntil = clock.instant();
@@ -116,7 +116,7 @@ public final class TokenSweeper {
               CallContext.forBackground(table.account(), deadline),
               (handle, storage) -> {
                 BatchSizer pages =
-                    sizers.get(handle.instance(), handle.id(), "sweep tokens", PAGE_ENTRIES);
+                    budget.batchSizer(handle.instance(), handle.id(), "sweep tokens", PAGE_ENTRIES);
                 int size = pages.size();
                 return pages.call(
                     size, () -> sweepPage(table, handle, storage, from, size, deadline));

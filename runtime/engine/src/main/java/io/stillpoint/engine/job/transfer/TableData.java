@@ -25,7 +25,6 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.backend.BatchSizers;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -84,9 +83,9 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
     return Deadline.after(TIMEOUT);
   }
 
-  /** Returns this copy's sizer for one kind of work. See {@link BatchSizers#get}. */
+  /** Returns this copy's sizer for one kind of work. See {@link JobBudget#batchSizer}. */
   public BatchSizer batchSizer(String work, int max) {
-    return backends.batchSizers().get(copy.instance(), copy.stored().id(), work, max);
+    return backends.budget().batchSizer(copy.instance(), copy.stored().id(), work, max);
   }
 
   /** Returns {@link JobBudget#parallelism} for this copy's instance. */

@@ -7,7 +7,7 @@ import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
-import io.stillpoint.engine.backend.BatchSizers;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
@@ -46,7 +46,7 @@ final class ExpiredItems {
 
   private final TableAccess access;
   private final ItemWriter writer;
-  private final BatchSizers sizers;
+  private final JobBudget budget;
   private final ExpiryTarget target;
   private final TableRef ref;
   private final ClockCheck clockCheck;
@@ -54,12 +54,12 @@ final class ExpiredItems {
   ExpiredItems(
       TableAccess access,
       ItemWriter writer,
-      BatchSizers sizers,
+      JobBudget budget,
       ExpiryTarget target,
       ClockCheck clockCheck) {
     this.access = access;
     this.writer = writer;
-    this.sizers = sizers;
+    this.budget = budget;
     this.target = target;
     this.ref = TableRef.of(target.name());
     this.clockCheck = clockCheck;
@@ -72,7 +72,8 @@ final class ExpiredItems {
 
   /** Deletes the first items of a range. */
   Outcome deleteBatch(TableHandle table, KeyRange range, long now) {
-    BatchSizer reads = sizers.get(table.instance(), table.id(), "read expired", MAX_BATCH_ITEMS);
+    BatchSizer reads =
+        budget.batchSizer(table.instance(), table.id(), "read expired", MAX_BATCH_ITEMS);
     BatchSizer deletes = deleteSizer(table);
     int limit = Math.min(reads.size(), deletes.size());
     long start = System.nanoTime();
@@ -104,7 +105,7 @@ final class ExpiredItems {
   }
 
   private BatchSizer deleteSizer(TableHandle table) {
-    return sizers.get(table.instance(), table.id(), "expire", MAX_BATCH_ITEMS);
+    return budget.batchSizer(table.instance(), table.id(), "expire", MAX_BATCH_ITEMS);
   }
 
   private Page read(KeyRange range, int limit, boolean consistent) {

@@ -119,7 +119,7 @@ public final class ExpiryService implements AutoCloseable {
     private ExpirySweep newSweep(ExpiryTarget target) {
       return new ExpirySweep(
           target,
-          new ExpiredItems(access, writer, backends.batchSizers(), target, clockCheck),
+          new ExpiredItems(access, writer, backends.budget(), target, clockCheck),
           batches,
           backends.clock());
     }
