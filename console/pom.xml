@@ -139,6 +139,12 @@
     <!-- Provides the metadata store for tests that run real jobs. -->
     <dependency>
       <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-instances</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-engine</artifactId>
       <scope>test</scope>
     </dependency>

@@ -60,8 +60,6 @@ module io.stillpoint.engine {
       io.stillpoint.triggers;
   exports io.stillpoint.engine.snapshot to
       io.stillpoint.backup;
-  exports io.stillpoint.engine.table.lifecycle to
-      io.stillpoint.engine.rollouts;
   exports io.stillpoint.engine.table.recovery to
       io.stillpoint.engine.rollouts;
   exports io.stillpoint.engine.warmup to

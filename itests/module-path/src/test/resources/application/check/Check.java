@@ -7,7 +7,11 @@ import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BackendServices;
 import io.stillpoint.engine.backend.BackendVersions;
+import io.stillpoint.engine.backend.InstanceAdmission;
+import io.stillpoint.engine.backend.JobBudget;
+import io.stillpoint.engine.backend.RequestSuspensions;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
@@ -15,10 +19,14 @@ import io.stillpoint.engine.catalog.CatalogContents;
 import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.PlacementRules;
+import io.stillpoint.engine.catalog.RegistryCache;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableLocator;
+import io.stillpoint.engine.catalog.TableSizes;
+import io.stillpoint.engine.catalog.WriteNotices;
+import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.deployment.HomeLocator;
 import io.stillpoint.engine.deployment.HomeName;
-import io.stillpoint.engine.deployment.InstanceContents;
 import io.stillpoint.engine.deployment.InstanceProbes;
 import io.stillpoint.engine.deployment.InstanceVerifier;
 import io.stillpoint.engine.deployment.KnownDatabases;
@@ -34,12 +42,18 @@ import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
+import io.stillpoint.engine.table.backfill.BackfillJobs;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
+import io.stillpoint.engine.table.lifecycle.TableLifecycle;
+import io.stillpoint.engine.table.lifecycle.TransitionScheduler;
 import io.stillpoint.engine.table.recovery.Inventory;
+import io.stillpoint.engine.table.recovery.RestoreMonitor;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteInstance;
 import java.nio.file.Path;
@@ -84,57 +98,112 @@ public final class Check {
   }
 
   private static void use(SqliteInstance instance) throws Exception {
-    BackendDirectory backends = new BackendDirectory(true);
-    backends.services().addStorage(instance.storage(), PROPERTIES);
-    backends.services().addCoordination(instance.coordination(), PROPERTIES);
+    BackendServices services = new BackendServices(true);
+    services.addStorage(instance.storage(), PROPERTIES);
+    services.addCoordination(instance.coordination(), PROPERTIES);
+    EngineClock clock = new EngineClock();
     SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
-    HomeName homeName = new HomeName(settings);
     ServerFolder noFolder = ServerFolder.none();
+    InstanceAdmission admission = new InstanceAdmission(services);
+    RequestSuspensions suspensions = new RequestSuspensions(services);
+    BackendDirectory backends = new BackendDirectory(services, suspensions);
+    JobBudget budget = new JobBudget(backends, services, clock);
+    HomeName homeName = new HomeName(settings);
     LocalState state = new LocalState(noFolder);
     KnownDatabases databases = new KnownDatabases(state);
-    HomeLocator homeLocator = new HomeLocator(backends, homeName, databases, noFolder);
-    Metadata metadata = new Metadata(backends, homeName, homeLocator);
-    ServerRegistry servers = new ServerRegistry(backends, metadata, noFolder, state, databases);
+    HomeLocator homeLocator =
+        new HomeLocator(backends, services, admission, clock, homeName, databases, noFolder);
+    Metadata metadata = new Metadata(backends, admission, homeName, homeLocator);
+    ServerRegistry servers =
+        new ServerRegistry(services, clock, metadata, noFolder, state, databases);
     NameRegistry registry = new NameRegistry(metadata, databases);
-    InstanceContents contents = new CatalogContents(metadata, registry);
-    OwnershipGuard guard = new OwnershipGuard(backends, homeName, state, databases);
+    CatalogContents contents = new CatalogContents(metadata, registry);
+    OwnershipGuard guard = new OwnershipGuard(admission, homeName, state, databases);
     Timelines timelines =
-        new Timelines(backends, metadata, servers, contents, noFolder, state, guard);
-    KnownTimelines knownTimelines = new KnownTimelines(backends, timelines);
-    InstanceProbes probes = new InstanceProbes(backends, new SnapshotDirectory(backends), metadata);
-    VersionGate gate = new VersionGate(backends, BackendVersions.NONE, probes, state);
+        new Timelines(
+            backends, admission, clock, metadata, servers, contents, noFolder, state, guard);
+    KnownTimelines knownTimelines = new KnownTimelines(backends, clock, timelines);
+    SnapshotDirectory snapshots = new SnapshotDirectory(backends, services);
+    InstanceProbes probes = new InstanceProbes(clock, snapshots, metadata);
+    VersionGate gate = new VersionGate(admission, BackendVersions.NONE, probes, state);
     InstanceVerifier verifier =
         new InstanceVerifier(
-            backends, metadata, databases, homeLocator, timelines, contents, guard, gate);
+            backends,
+            admission,
+            metadata,
+            databases,
+            homeLocator,
+            timelines,
+            contents,
+            guard,
+            gate);
     DefinitionCache definitions = new DefinitionCache();
     PlacementRules placementRules = new PlacementRules(backends, metadata, servers, timelines);
     Inventory inventory = new Inventory(backends, metadata, registry, definitions);
-
-    TableDirectory tables = new TableDirectory(backends, metadata, registry);
-    JobMonitor jobs = new JobMonitor(backends, metadata);
+    JobMonitor jobs = new JobMonitor(budget, clock, metadata);
+    TableLocator locator = new TableLocator(backends, metadata, registry);
+    RegistryCache registrations = new RegistryCache(backends, clock, metadata, registry, locator);
+    WriteNotices notices = new WriteNotices(clock);
+    TableDirectory tables =
+        new TableDirectory(backends, clock, metadata, registry, locator, registrations);
+    TableLifecycle lifecycle =
+        new TableLifecycle(
+            backends,
+            budget,
+            clock,
+            metadata,
+            knownTimelines,
+            registry,
+            placementRules,
+            tables,
+            locator);
+    TableSizes sizes = new TableSizes(backends, clock);
+    BackfillJobs backfills =
+        new BackfillJobs(backends, budget, clock, metadata, tables, sizes, jobs);
+    TableWatcher watcher = new TableWatcher(backends, clock, knownTimelines, definitions, notices);
+    TransitionScheduler transitions =
+        new TransitionScheduler(
+            backends, clock, definitions, tables, backfills, watcher, lifecycle);
+    ChangeLogs changeLogs =
+        new ChangeLogs(backends, clock, tables, locator, registrations, notices, watcher);
+    RestoreMonitor restores =
+        new RestoreMonitor(backends, clock, metadata, registry, inventory, tables);
     ControlPlane control =
         new ControlPlane(
             backends,
-            metadata,
+            services,
+            admission,
+            clock,
             verifier,
-            servers,
-            timelines,
-            knownTimelines,
-            registry,
-            definitions,
-            placementRules,
-            inventory,
-            tables,
-            jobs);
+            lifecycle,
+            transitions,
+            backfills,
+            restores);
     TableOperations operations =
         new TableOperations(
-            backends, metadata, registry, placementRules, tables, control, settings);
+            backends,
+            clock,
+            metadata,
+            registry,
+            placementRules,
+            tables,
+            locator,
+            registrations,
+            lifecycle,
+            sizes,
+            changeLogs,
+            settings);
     EngineService engine =
         new EngineService(
             metadata,
             Authenticator.NONE,
             backends,
+            suspensions,
+            budget,
+            clock,
             tables,
+            registrations,
+            notices,
             registry,
             operations,
             new AccountOperations(settings),

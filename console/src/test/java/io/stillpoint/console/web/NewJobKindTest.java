@@ -15,13 +15,7 @@ import io.stillpoint.console.output.Json;
 import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.JobState;
 import io.stillpoint.engine.admin.Metric;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
-import io.stillpoint.engine.deployment.HomeLocator;
-import io.stillpoint.engine.deployment.HomeName;
-import io.stillpoint.engine.deployment.KnownDatabases;
-import io.stillpoint.engine.deployment.LocalState;
-import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.job.JobAdmin;
@@ -33,6 +27,8 @@ import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.JobRunner;
 import io.stillpoint.engine.job.JobSigning;
+import io.stillpoint.engine.testing.Components;
+import io.stillpoint.engine.testing.TestDirectory;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.sqlite.Settings;
@@ -136,10 +132,10 @@ class NewJobKindTest {
 
   private final Counting kind = new Counting();
   private final SkippingClock clock = new SkippingClock();
-  private final BackendDirectory backends = new BackendDirectory(true, clock);
-  private final Metadata metadata = metadataOn(backends);
-  private final JobMonitor monitor = new JobMonitor(backends, metadata);
-  private final JobAdmin jobs = new JobAdmin(backends, metadata, monitor);
+  private final TestDirectory backends = new TestDirectory(true, clock);
+  private final Components components = componentsOn(backends);
+  private final JobMonitor monitor = components.get(JobMonitor.class);
+  private final JobAdmin jobs = components.get(JobAdmin.class);
   private final JobHealth health = new JobHealth(monitor);
   private final TestShell shell = new TestShell(jobs);
   private SqliteInstance database;
@@ -267,10 +263,10 @@ class NewJobKindTest {
         .value();
   }
 
-  private static Metadata metadataOn(BackendDirectory backends) {
-    HomeName home = new HomeName(new SettingsSource(Map.of()));
-    ServerFolder folder = ServerFolder.none();
-    KnownDatabases databases = new KnownDatabases(new LocalState(folder));
-    return new Metadata(backends, home, new HomeLocator(backends, home, databases, folder));
+  private static Components componentsOn(TestDirectory backends) {
+    Components components = new Components(backends);
+    components.put(SettingsSource.class, new SettingsSource(Map.of()));
+    components.put(ServerFolder.class, ServerFolder.none());
+    return components;
   }
 }

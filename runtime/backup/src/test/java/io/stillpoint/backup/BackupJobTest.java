@@ -373,7 +373,9 @@ class BackupJobTest extends BackupFixture {
           if (step == BackupStep.CHECKPOINTED && resumed.complete(null)) {
             TableData table =
                 new TableData(
-                    server.engine.backends, LocatedTable.of("local", server.stored("Copy")));
+                    server.engine.backends,
+                    server.engine.backends.budget(),
+                    LocatedTable.of("local", server.stored("Copy")));
             List.of(Spaces.ITEMS, Spaces.WATERMARKS)
                 .forEach(
                     space -> table.deleteUnchanged(space, table.page(space, null, 100).entries()));

@@ -32,9 +32,7 @@ import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
 import io.stillpoint.engine.deployment.signed.DeletionSigner;
 import io.stillpoint.engine.deployment.signed.JobSigner;
-import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
-import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.job.JobAdmin;
 import io.stillpoint.engine.snapshot.SnapshotAdmin;
 import io.stillpoint.engine.snapshot.SnapshotSource;
@@ -125,11 +123,10 @@ final class BackupServer implements AutoCloseable {
     this.folder = folder;
     this.backend = backend;
     engine = TestEngine.startingAt(clock, backend);
-    directory = new SnapshotDirectory(engine.backends);
+    directory = engine.deployment.get(SnapshotDirectory.class);
     directory.addSnapshots(backend.snapshots(), TestEngine.properties("local"));
-    source =
-        new SnapshotSource(engine.backends, engine.deployment.metadata, engine.registry, directory);
-    snapshots = new SnapshotAdmin(engine.backends, source, directory, engine.jobs);
+    source = engine.deployment.get(SnapshotSource.class);
+    snapshots = engine.deployment.get(SnapshotAdmin.class);
     SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
     BackupStores stores = BackupStores.of(folder, storeSettings, null);
     keys = TestKeys.ring(engine.deployment, folder.resolve("keys"));
@@ -167,17 +164,8 @@ final class BackupServer implements AutoCloseable {
             new KeyRecovery(keys),
             TestKeys.evidence(keys));
 
-    jobs = new JobAdmin(engine.backends, engine.deployment.metadata, engine.jobs);
-    requests =
-        new EngineService(
-            engine.deployment.metadata,
-            Authenticator.NONE,
-            engine.backends,
-            engine.tables,
-            engine.registry,
-            engine.operations,
-            new AccountOperations(settings),
-            settings);
+    jobs = engine.deployment.get(JobAdmin.class);
+    requests = engine.deployment.startEngine(settings);
     BackupFeature feature = new BackupFeature(service, operations);
     requests.setFeatures(() -> List.of(feature));
     client = new Client(requests);

@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.changelog.DeletedStreams;
+import io.stillpoint.engine.table.lifecycle.TableLifecycle;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableStatus;
@@ -41,7 +43,7 @@ class DeletedStreamTest extends BackupFixture {
     deleteTable();
 
     server.engine.clock.advance(Duration.ofHours(23));
-    server.engine.control.lifecycle().deletedStreams().reclaim();
+    server.engine.deployment.get(TableLifecycle.class).deletedStreams().reclaim();
     assertEquals(List.of("1"), drain(iterator(first)));
     assertEquals(List.of("2"), drain(iterator(second)));
     assertContains("'DISABLED'", describe(first));
@@ -71,7 +73,12 @@ class DeletedStreamTest extends BackupFixture {
         "the storage is reclaimed", Duration.ofSeconds(1), () -> backend.tables().isEmpty());
     assertEquals(
         List.of(),
-        server.engine.control.lifecycle().deletedStreams().list(TestEngine.ACCOUNT, null));
+        server
+            .engine
+            .deployment
+            .get(TableLifecycle.class)
+            .deletedStreams()
+            .list(TestEngine.ACCOUNT, null));
   }
 
   @Test
@@ -109,15 +116,15 @@ class DeletedStreamTest extends BackupFixture {
     LocatedTable sealed =
         server
             .engine
-            .tables
-            .locator()
+            .deployment
+            .get(TableLocator.class)
             .alter(
                 live,
                 live.definition()
                     .withStatus(TableStatus.DELETING, null)
                     .with(ChangeLogSettings.SETTING, ended),
                 TestEngine.deadline());
-    DeletedStreams streams = server.engine.control.lifecycle().deletedStreams();
+    DeletedStreams streams = server.engine.deployment.get(TableLifecycle.class).deletedStreams();
     assertFalse(streams.save(sealed, Deadline.after(Duration.ZERO), TestEngine.deadline()));
     await(
         "the log is saved",

@@ -133,7 +133,13 @@ class DeletedTableRecoveryTest extends BackupFixture {
 
     server.engine.clock.advanceUntil(
         "the deletion is given up",
-        () -> server.engine.control.lifecycle().activeIntents(TestEngine.deadline()).isEmpty());
+        () ->
+            server
+                .engine
+                .deployment
+                .get(TableLifecycle.class)
+                .activeIntents(TestEngine.deadline())
+                .isEmpty());
 
     assertEquals(TABLE, server.stored(TABLE).name());
   }
@@ -147,7 +153,7 @@ class DeletedTableRecoveryTest extends BackupFixture {
         .stores()
         .configure(Map.of("store", Files.createFile(folder.resolve("not-a-directory")).toString()));
     server.engine.clock.advance(Duration.ofSeconds(30));
-    TableLifecycle lifecycle = server.engine.control.lifecycle();
+    TableLifecycle lifecycle = server.engine.deployment.get(TableLifecycle.class);
     server.engine.clock.advanceUntil(
         "the deletion says why it waits",
         () ->

@@ -25,6 +25,7 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.RoleDefinition;
 import io.stillpoint.engine.backend.settings.EngineSettings;
+import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.deployment.signed.Withdrawal;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.testing.Remedies;
@@ -58,7 +59,7 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     BackupServer lost = start("lost");
     lost.createTable("Copy", 1, 1);
     Deadline deadline = TableData.defaultDeadline();
-    var locator = lost.engine.tables.locator();
+    var locator = lost.engine.deployment.get(TableLocator.class);
     var table =
         locator
             .locate(lost.engine.registry.find(ACCOUNT, "Copy", deadline).orElseThrow(), deadline)

@@ -16,7 +16,6 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.backup.config.TestStores;
 import io.stillpoint.backup.continuous.RecoveryWindow;
 import io.stillpoint.backup.continuous.TestArchives;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableAccess;
@@ -31,6 +30,7 @@ import io.stillpoint.engine.item.write.WriteCommitter;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
+import io.stillpoint.engine.testing.TestDirectory;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.protocol.model.StoredItem;
@@ -169,7 +169,7 @@ class IdleTableTest extends DeploymentsFixture {
 
   private void putOnOtherServer(
       TestClock clock, Map<String, AttributeValue> item, Consumer<WriteNotices> afterward) {
-    BackendDirectory backends = new BackendDirectory(true, clock);
+    TestDirectory backends = new TestDirectory(true, clock);
     try {
       backends
           .services()
@@ -177,13 +177,12 @@ class IdleTableTest extends DeploymentsFixture {
               backend.around("abort", (arguments, call) -> null).storage(),
               TestEngine.properties("local"));
       TestDeployment deployment = TestDeployment.on(backends, () -> "local");
-      TableDirectory tables =
-          new TableDirectory(backends, deployment.metadata, deployment.registry);
+      TableDirectory tables = deployment.get(TableDirectory.class);
       tables.cache(LocatedTable.of("local", server.stored(TABLE)), clock.after(Duration.ofDays(1)));
       Executor workers = ForkJoinPool.commonPool();
       Stages.await(
           new ItemWriter(
-                  new TableAccess(backends, tables, workers),
+                  new TableAccess(backends, tables, deployment.get(WriteNotices.class), workers),
                   new WriteCommitter(workers, ItemEvaluator.on(workers)))
               .write(
                   TableRef.of(TABLE),
@@ -191,7 +190,7 @@ class IdleTableTest extends DeploymentsFixture {
                   false,
                   CallContext.forBackground(
                       TestEngine.ACCOUNT, Deadline.after(Duration.ofMinutes(2)))));
-      afterward.accept(tables.notices());
+      afterward.accept(deployment.get(WriteNotices.class));
     } finally {
       backends.close();
     }

@@ -87,6 +87,7 @@ class RevivedJobTest {
     var recover =
         new InstanceFindings(
             server.engine.backends,
+            server.engine.backends.admission(),
             deployment.metadata,
             deployment.guard,
             deployment.timelines,

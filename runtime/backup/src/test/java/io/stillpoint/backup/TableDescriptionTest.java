@@ -8,6 +8,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.format.table.TableDocument;
@@ -137,8 +138,8 @@ class TableDescriptionTest extends BackupFixture {
             .replace("\"shards\":{\"N\":\"1\"},", "\"shards\":{\"N\":\"4\"},");
     server
         .engine
-        .tables
-        .locator()
+        .deployment
+        .get(TableLocator.class)
         .alter(table, TableDocument.decode(Bytes.utf8(wider)), TestEngine.deadline());
     assertEquals(4, values("ShardId", describeStream(arn)).size());
     String page = server.client.ok("DescribeStream", "{'StreamArn':'" + arn + "','Limit':3}");
@@ -153,14 +154,9 @@ class TableDescriptionTest extends BackupFixture {
     SettingsSource settings = new SettingsSource(EngineSettings.of(Map.of("streamShards", "10")));
     String request =
         "{'TableName':'Wide',%s,%s}".formatted(BackupServer.SCHEMA, STREAM).replace('\'', '"');
-    new TableOperations(
-            engine.backends,
-            engine.deployment.metadata,
-            engine.registry,
-            engine.deployment.placementRules,
-            engine.tables,
-            engine.control,
-            settings)
+    engine
+        .deployment
+        .create(TableOperations.class, settings)
         .createTable(CreateTable.from(TestEngine.parse(request)), TestEngine.context());
     finish();
     engine.awaitStatus("Wide", "ACTIVE");

@@ -20,6 +20,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
+import io.stillpoint.engine.catalog.WriteNotices;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.item.evaluation.ItemEvaluator;
 import io.stillpoint.engine.item.read.KeyReadLimiter;
@@ -379,7 +380,11 @@ class VectorIndexTest extends VerifyFixture {
 
   @Test
   void reportsSearchThatRunsOutOfTime() {
-    TableAccess access = new TableAccess(server.engine.backends, server.engine.tables);
+    TableAccess access =
+        new TableAccess(
+            server.engine.backends,
+            server.engine.tables,
+            server.engine.deployment.get(WriteNotices.class));
     SearchSpec spec =
         new SearchSpec(TableRef.of("Far"), "cos", Bytes.wrap(new byte[8]), 1, null, null);
     for (int size : new int[] {1, 64 << 20}) {

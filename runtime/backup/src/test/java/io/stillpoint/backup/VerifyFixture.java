@@ -21,6 +21,7 @@ import io.stillpoint.backup.admin.TableVerifier.Scope;
 import io.stillpoint.backup.admin.TableVerifier.Summary;
 import io.stillpoint.backup.monitor.VerificationAdmin;
 import io.stillpoint.engine.admin.Metric;
+import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.item.write.MaintenanceWrites;
 import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -128,8 +129,8 @@ abstract class VerifyFixture extends BackupFixture {
     long records =
         server
             .engine
-            .control
-            .changeLogs()
+            .deployment
+            .get(ChangeLogs.class)
             .withLog(data().copy().definition(), log -> log.head().next());
     assertEquals(0, records, "a repair is not a change");
 
@@ -247,6 +248,7 @@ abstract class VerifyFixture extends BackupFixture {
   TableData data() {
     return new TableData(
         server.engine.backends,
+        server.engine.backends.budget(),
         server.context.locate(server.engine.open(TABLE).definition()).orElseThrow());
   }
 
@@ -263,8 +265,8 @@ abstract class VerifyFixture extends BackupFixture {
   void plant(int space, int owner, EntryKey key, Bytes value) {
     server
         .engine
-        .control
-        .changeLogs()
+        .deployment
+        .get(ChangeLogs.class)
         .withLog(
             data().copy().definition(),
             log -> {

@@ -101,7 +101,7 @@ class VerifyTest extends VerifyFixture {
     IndexDefinition index = table.indexes().get(0);
     plant(INDEX, 0, derived(INDEX, 0).key(), null);
     plant(EXPIRY, 0, derived(EXPIRY, 0).key(), null);
-    server.engine.control.close();
+    server.engine.deployment.stopBackgroundWork();
     for (IndexStatus status : List.of(IndexStatus.CREATING, IndexStatus.DELETING)) {
       TableDefinition changed =
           table

@@ -2,9 +2,12 @@ package io.stillpoint.engine;
 
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.FanOut;
+import io.stillpoint.engine.backend.JobBudget;
+import io.stillpoint.engine.backend.RequestSuspensions;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TransactionAffinity;
+import io.stillpoint.engine.catalog.WriteNotices;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
@@ -77,7 +80,10 @@ public final class EngineAssembly implements AutoCloseable {
       SlowRequestLog slowLog,
       CapacityMeter meter,
       BackendDirectory backends,
+      RequestSuspensions suspensions,
+      JobBudget budget,
       TableDirectory tables,
+      WriteNotices notices,
       Supplier<String> home,
       Map<String, Operation> controlOperations,
       Duration timeout,
@@ -85,8 +91,8 @@ public final class EngineAssembly implements AutoCloseable {
       Function<String, MemoryBudget> requestBudgets,
       Function<String, MemoryBudget> responseBudgets) {
 
-    TableAccess access = new TableAccess(backends, tables, workers);
-    tokenSweeper = new TokenSweeper(access, backends.budget(), clock);
+    TableAccess access = new TableAccess(backends, tables, notices, workers);
+    tokenSweeper = new TokenSweeper(access, budget, clock);
     ItemEvaluator evaluator = new ItemEvaluator(evaluators::forAccount);
     WriteCommitter committer = new WriteCommitter(workers, evaluator);
     TransactionAffinity affinity = new TransactionAffinity(metadata, clock);
@@ -130,6 +136,7 @@ public final class EngineAssembly implements AutoCloseable {
             meter.quotas(),
             operationRegistry,
             backends,
+            suspensions,
             access,
             home,
             timeout,

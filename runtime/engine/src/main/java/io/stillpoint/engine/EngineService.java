@@ -12,10 +12,13 @@ import io.stillpoint.engine.admin.RequestStatistics;
 import io.stillpoint.engine.admin.Usage;
 import io.stillpoint.engine.audit.RequestAuditor;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.JobBudget;
+import io.stillpoint.engine.backend.RequestSuspensions;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.RegistryCache;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.WriteNotices;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.authorization.Authorizer;
@@ -36,6 +39,7 @@ import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
 import io.stillpoint.engine.table.lifecycle.TableListeners;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.memory.MemoryBudget;
@@ -99,7 +103,12 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
       @Reference Metadata metadata,
       @Reference Authenticator authenticator,
       @Reference BackendDirectory backends,
+      @Reference RequestSuspensions suspensions,
+      @Reference JobBudget budget,
+      @Reference EngineClock clock,
       @Reference TableDirectory tables,
+      @Reference RegistryCache registrations,
+      @Reference WriteNotices notices,
       @Reference NameRegistry registry,
       @Reference TableOperations tableOperations,
       @Reference AccountOperations accountOperations,
@@ -107,28 +116,25 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
     ClassPreloader.load();
     this.registry = registry;
     tableListeners = tableOperations.listeners();
-    usage = new UsageTracker(backends.clock(), tables);
-    Quotas quotas = new Quotas(backends.clock(), metadata, settings, tables);
+    usage = new UsageTracker(clock, tables);
+    Quotas quotas = new Quotas(clock, metadata, settings, tables);
     failingTables =
         new FailingTables(
-            backends.clock(),
+            clock,
             (account, table) ->
                 Optional.ofNullable(tables.expectedInstance(account, table))
                     .filter(backends::isHealthy));
-    denials = new RecentDenials(backends.clock());
+    denials = new RecentDenials(clock);
     recorder =
         new RequestRecorder(
             usage,
             failingTables,
             new RequestAuditor(authenticator, () -> settings.current().auditData(), denials));
     this.authenticator = authenticator;
-    registrations = tables.registrations();
+    this.registrations = registrations;
     Authorizer authorizer =
         new Authorizer(
-            tables,
-            tableOperations::findDefinition,
-            backends.clock(),
-            () -> settings.current().region());
+            tables, tableOperations::findDefinition, clock, () -> settings.current().region());
     Function<String, MemoryBudget> requestBudgets = MemoryBudget.forRequests().byAccount();
     engine =
         new EngineAssembly(
@@ -139,16 +145,19 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
             new SlowRequestLog(() -> settings.current().slowRequest()),
             new CapacityMeter(quotas, usage),
             backends,
+            suspensions,
+            budget,
             tables,
+            notices,
             () -> settings.current().home(),
             ControlOperations.of(tableOperations, accountOperations),
             TIMEOUT,
-            backends.clock(),
+            clock,
             requestBudgets,
             MemoryBudget.forResponses().byAccount());
     explainer = new RequestExplainer(engine.operations(), authorizer, requestBudgets);
     // Three of the tasks can wait for a database, so each of those needs a thread.
-    scheduler = new Scheduler(backends.clock(), "request-upkeep", 4);
+    scheduler = new Scheduler(clock, "request-upkeep", 4);
     scheduler.repeat(quotas::rebalance, Quotas.INTERVAL, Quotas.INTERVAL);
     scheduler.repeat(quotas::reloadThrottled, Quotas.INTERVAL, Quotas.INTERVAL);
     scheduler.repeat(usage::rotate, UsageTracker.INTERVAL, UsageTracker.INTERVAL);

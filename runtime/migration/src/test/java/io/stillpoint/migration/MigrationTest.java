@@ -17,7 +17,6 @@ import io.stillpoint.engine.access.TestKeys;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.JobSummary;
-import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -25,9 +24,7 @@ import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
 import io.stillpoint.engine.deployment.signed.JobSigner;
-import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
-import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.job.JobAdmin;
 import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
@@ -177,16 +174,7 @@ class MigrationTest {
       engine = TestEngine.startingAt(start, backend);
       clock = engine.clock;
       SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
-      requests =
-          new EngineService(
-              engine.deployment.metadata,
-              Authenticator.NONE,
-              engine.backends,
-              engine.tables,
-              engine.registry,
-              engine.operations,
-              new AccountOperations(settings),
-              settings);
+      requests = engine.deployment.startEngine(settings);
       client = new Client(requests);
 
       ring = TestKeys.ring(engine.deployment, keyFolder);
@@ -321,7 +309,7 @@ class MigrationTest {
 
   /** Changes the table's definition in the database. */
   private static void alter(TestEngine engine, UnaryOperator<TableDefinition> change) {
-    TableLocator locator = engine.tables.locator();
+    TableLocator locator = engine.deployment.get(TableLocator.class);
     Deadline deadline = TestEngine.deadline();
     TableRegistration row = engine.registry.find(ACCOUNT, "Orders", deadline).orElseThrow();
     LocatedTable table = locator.locate(row, deadline).orElseThrow();
@@ -336,12 +324,7 @@ class MigrationTest {
   @Tag("HA-4")
   void offersNoSnapshotUntilItHasCaughtUp() {
     TestEngine engine = target.engine;
-    var snapshots =
-        new SnapshotSource(
-            engine.backends,
-            engine.deployment.metadata,
-            engine.registry,
-            new SnapshotDirectory(engine.backends));
+    var snapshots = engine.deployment.get(SnapshotSource.class);
     CountDownLatch refused = new CountDownLatch(1);
     Thread operator = Thread.currentThread();
     target.afterCall =
@@ -471,11 +454,10 @@ class MigrationTest {
     assertEquals(0, compare().differences(), "[BKP-10/ttl]");
     assertEquals(List.of(), target.engine.backends.budget().holders("local"));
     JobSummary job =
-        new JobAdmin(target.engine.backends, target.engine.deployment.metadata, target.engine.jobs)
-            .list().stream()
-                .filter(each -> each.kind().equals("migration"))
-                .findAny()
-                .orElseThrow();
+        target.engine.deployment.get(JobAdmin.class).list().stream()
+            .filter(each -> each.kind().equals("migration"))
+            .findAny()
+            .orElseThrow();
     assertEquals(Migrations.State.FOLLOWING, job.state());
     assertTrue(job.actions().contains(JobAction.FINISH));
 
@@ -649,8 +631,7 @@ class MigrationTest {
           new Request(ACCOUNT, List.of("Orders"), name, "", "http://source", "", "", "", "", 1, "");
       assertEquals(Optional.empty(), target.migrations.start(request).get(0).blocker());
     }
-    JobAdmin jobs =
-        new JobAdmin(target.engine.backends, target.engine.deployment.metadata, target.engine.jobs);
+    JobAdmin jobs = target.engine.deployment.get(JobAdmin.class);
     Predicate<JobSummary> isUnavailable = job -> job.state() == Migrations.State.UNAVAILABLE;
 
     timesOutFor = Thread.currentThread();

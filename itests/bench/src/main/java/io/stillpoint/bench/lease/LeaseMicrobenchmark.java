@@ -4,7 +4,9 @@ import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BackendServices;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backend.RequestSuspensions;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteInstance;
 import java.util.Map;
@@ -31,6 +33,7 @@ public class LeaseMicrobenchmark {
   private static final String INSTANCE = "local";
 
   private SqliteInstance instance;
+  private BackendServices services;
   private BackendDirectory directory;
 
   @Setup
@@ -47,23 +50,22 @@ public class LeaseMicrobenchmark {
     if (!serving.await(20, TimeUnit.SECONDS)) {
       throw new IllegalStateException("The SQLite instance did not start within 20 s");
     }
-    directory = new BackendDirectory(true);
-    directory
-        .services()
-        .addStorage(
-            instance.storage(),
-            Map.of(
-                BackendProperties.INSTANCE,
-                INSTANCE,
-                BackendProperties.BACKEND,
-                "sqlite",
-                BackendProperties.CONTRACT,
-                BackendProperties.CONTRACT_VERSION));
+    services = new BackendServices(true);
+    directory = new BackendDirectory(services, new RequestSuspensions(services));
+    services.addStorage(
+        instance.storage(),
+        Map.of(
+            BackendProperties.INSTANCE,
+            INSTANCE,
+            BackendProperties.BACKEND,
+            "sqlite",
+            BackendProperties.CONTRACT,
+            BackendProperties.CONTRACT_VERSION));
   }
 
   @TearDown
   public void stop() {
-    directory.close();
+    services.close();
     instance.close();
   }
 

@@ -5,6 +5,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BackendServices;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.RequestHandler;
@@ -64,8 +65,8 @@ final class FuzzedEngine {
             Map.of());
     storage = new MemoryStorage(/* slots= */ 4);
     BackendDirectory backends = container.get(BackendDirectory.class);
-    backends
-        .services()
+    container
+        .get(BackendServices.class)
         .addStorage(
             storage,
             Map.of(

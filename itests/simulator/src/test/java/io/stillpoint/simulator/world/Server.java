@@ -6,7 +6,6 @@ import io.stillpoint.backup.store.S3Connector;
 import io.stillpoint.engine.access.BuiltInPolicies;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.Servers;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.BackendServices;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.request.Caller;
@@ -147,10 +146,7 @@ public final class Server {
       if (connection.hasSnapshots()) {
         started.get(SnapshotDirectory.class).addSnapshots(connection, connection.properties());
       }
-      started
-          .get(BackendDirectory.class)
-          .services()
-          .addStorage(connection, connection.properties());
+      started.get(BackendServices.class).addStorage(connection, connection.properties());
     }
     container = started;
   }
@@ -162,7 +158,7 @@ public final class Server {
         Duration.ofMillis(kernel.random().nextInt(1_000)),
         () -> {
           if (container != null) {
-            BackendServices services = container.get(BackendDirectory.class).services();
+            BackendServices services = container.get(BackendServices.class);
             connections.forEach(each -> services.updateStorage(each, each.properties()));
           }
         });

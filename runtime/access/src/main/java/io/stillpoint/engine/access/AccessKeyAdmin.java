@@ -8,7 +8,6 @@ import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.engine.admin.RoleDefinition;
 import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.admin.Servers.Status;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import io.stillpoint.engine.request.Role;
 import io.stillpoint.engine.time.EngineClock;
@@ -36,11 +35,11 @@ public final class AccessKeyAdmin implements AccessKeys {
       @Reference KeyRing ring,
       @Reference DeploymentStore records,
       @Reference Servers servers,
-      @Reference BackendDirectory backends) {
+      @Reference EngineClock clock) {
     this.ring = ring;
     this.records = records;
     this.servers = servers;
-    clock = backends.clock();
+    this.clock = clock;
   }
 
   @Override

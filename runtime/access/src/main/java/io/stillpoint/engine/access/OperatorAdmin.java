@@ -5,10 +5,10 @@ import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Operators;
 import io.stillpoint.engine.admin.Permission;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.deployment.signed.DeploymentRecord;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import io.stillpoint.engine.deployment.signed.Withdrawal;
+import io.stillpoint.engine.time.EngineClock;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Comparator;
@@ -31,12 +31,12 @@ public final class OperatorAdmin implements Operators {
   private static final String STATUS_COMMAND = "operator:list";
   private static final int TOKEN_BYTES = 32;
 
-  private final BackendDirectory backends;
+  private final EngineClock clock;
   private final DeploymentStore store;
 
   @Activate
-  public OperatorAdmin(@Reference BackendDirectory backends, @Reference DeploymentStore store) {
-    this.backends = backends;
+  public OperatorAdmin(@Reference EngineClock clock, @Reference DeploymentStore store) {
+    this.clock = clock;
     this.store = store;
   }
 
@@ -55,7 +55,7 @@ public final class OperatorAdmin implements Operators {
     byte[] random = new byte[TOKEN_BYTES];
     new SecureRandom().nextBytes(random);
     String token = TOKEN_PREFIX + Bytes.wrap(random).hex();
-    Operator operator = new Operator(name, Set.copyOf(permissions), backends.clock().instant());
+    Operator operator = new Operator(name, Set.copyOf(permissions), clock.instant());
     update(
         record -> {
           store.requireServersCanFollow();

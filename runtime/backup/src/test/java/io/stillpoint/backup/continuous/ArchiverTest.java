@@ -31,12 +31,12 @@ import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.ReadableStore;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.WriteNotices;
 import io.stillpoint.engine.changelog.ArchiveCheckpoint;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.changelog.ChangeLogs;
@@ -56,6 +56,7 @@ import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
+import io.stillpoint.engine.testing.TestDirectory;
 import io.stillpoint.engine.testing.Waits;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.ChangeLogSettings;
@@ -121,20 +122,20 @@ class ArchiverTest {
 
   private final TestBackend backend = TestBackend.inMemory();
   private final TestClock clock = new TestClock();
-  private final BackendDirectory backends = new BackendDirectory(true, clock);
+  private final TestDirectory backends = new TestDirectory(true, clock);
   private final TestDeployment deployment = TestDeployment.on(backends, () -> "local");
   private final NameRegistry registry = deployment.registry;
-  private final TableDirectory tables = new TableDirectory(backends, deployment.metadata, registry);
+  private final TableDirectory tables = deployment.get(TableDirectory.class);
   private final ItemWriter writer =
       new ItemWriter(
-          new TableAccess(backends, tables, ForkJoinPool.commonPool()),
+          new TableAccess(
+              backends, tables, deployment.get(WriteNotices.class), ForkJoinPool.commonPool()),
           new WriteCommitter(
               ForkJoinPool.commonPool(), ItemEvaluator.on(ForkJoinPool.commonPool())));
   private final Map<Integer, Map<String, AttributeValue>> items = new HashMap<>();
 
-  private final TableWatcher watcher =
-      new TableWatcher(backends, deployment.knownTimelines, deployment.definitions, tables);
-  private final ChangeLogs logs = new ChangeLogs(backends, tables, watcher);
+  private final TableWatcher watcher = deployment.get(TableWatcher.class);
+  private final ChangeLogs logs = deployment.get(ChangeLogs.class);
   private final Uploader uploader = new Uploader();
   @TempDir private Path folder;
   private BackupStores stores;

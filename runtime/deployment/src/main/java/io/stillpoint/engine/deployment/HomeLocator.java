@@ -7,9 +7,12 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BackendServices;
+import io.stillpoint.engine.backend.InstanceAdmission;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.deployment.MoveMarker.State;
 import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
@@ -47,6 +50,9 @@ public final class HomeLocator {
   private static final int MAX_HOPS = 16;
 
   private final BackendDirectory backends;
+  private final BackendServices services;
+  private final InstanceAdmission admission;
+  private final EngineClock clock;
   private final HomeName home;
   private final KnownDatabases databases;
 
@@ -74,16 +80,22 @@ public final class HomeLocator {
   @Activate
   public HomeLocator(
       @Reference BackendDirectory backends,
+      @Reference BackendServices services,
+      @Reference InstanceAdmission admission,
+      @Reference EngineClock clock,
       @Reference HomeName home,
       @Reference KnownDatabases databases,
       @Reference ServerFolder folder) {
     this.backends = backends;
+    this.services = services;
+    this.admission = admission;
+    this.clock = clock;
     this.home = home;
     this.databases = databases;
-    nextLeaseDue = backends.clock().after(MAX_PAUSE);
+    nextLeaseDue = clock.after(MAX_PAUSE);
     verifies = folder.path() != null;
     if (verifies) {
-      backends.services().addListener(this::onInstanceChanged);
+      services.addListener(this::onInstanceChanged);
     }
   }
 
@@ -99,7 +111,7 @@ public final class HomeLocator {
    * OutcomeUnknownException} if another server may have moved the store meanwhile.
    */
   Lease<CoordinationStore> lease() {
-    Countdown pause = backends.clock().after(MAX_CALL);
+    Countdown pause = clock.after(MAX_CALL);
     lookForMarkerAfterPause();
     if (inDoubt) {
       leaseVerified().close();
@@ -142,7 +154,7 @@ public final class HomeLocator {
   }
 
   private void lookForMarkerAfterPause() {
-    Countdown next = backends.clock().after(MAX_PAUSE);
+    Countdown next = clock.after(MAX_PAUSE);
     if (!inDoubt && mayHaveMissedMove(nextLeaseDue)) {
       lookForMarker();
     }
@@ -194,7 +206,7 @@ public final class HomeLocator {
       StoreIdentity.update(store.service(), StoreIdentity::afterMove, deadline);
       last.marker().delete(store.service(), deadline);
       databases.abandonHome();
-      backends.admission().reconsider(last.instance());
+      admission.reconsider(last.instance());
       locate(last.instance(), deadline);
     } finally {
       lock.writeLock().unlock();
@@ -214,7 +226,7 @@ public final class HomeLocator {
     String name = home.get();
     Lease<CoordinationStore> lease = backends.leaseCoordination(name);
     boolean boundElsewhere = databases.isBound() && !databases.isHome(name);
-    if (verifies && (boundElsewhere || !backends.admission().isAdmitted(name))) {
+    if (verifies && (boundElsewhere || !admission.isAdmitted(name))) {
       lease.close();
       throw unverified(name);
     }
@@ -252,7 +264,7 @@ public final class HomeLocator {
       if (!found.equals(home.get())) {
         LOG.info("The metadata store is on the instance '{}', not on '{}'", found, home.get());
         home.relocate(found);
-        backends.services().notifyListeners(found);
+        services.notifyListeners(found);
       }
       return found;
     } catch (RuntimeException e) {
@@ -284,7 +296,7 @@ public final class HomeLocator {
         }
         marker.delete(store, deadline);
       }
-      if (!home.is(instance) && backends.admission().isAdmitted(instance)) {
+      if (!home.is(instance) && admission.isAdmitted(instance)) {
         databases.setHome(instance, identity.orElseThrow(StoreIdentity::missing));
         databases.markUsed(instance);
       }

@@ -7,6 +7,7 @@ import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceAdmission;
 import io.stillpoint.engine.backend.InstanceAdmission.Obstacle;
 import io.stillpoint.engine.backend.InstanceProperties;
 import io.stillpoint.engine.backend.InstanceState;
@@ -32,6 +33,7 @@ public final class IdentityFindings implements FindingSource {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final BackendDirectory backends;
+  private final InstanceAdmission admission;
   private final HomeName home;
   private final LocalState state;
   private final KnownDatabases databases;
@@ -40,11 +42,13 @@ public final class IdentityFindings implements FindingSource {
   @Activate
   public IdentityFindings(
       @Reference BackendDirectory backends,
+      @Reference InstanceAdmission admission,
       @Reference HomeName home,
       @Reference LocalState state,
       @Reference KnownDatabases databases,
       @Reference HomeLocator locator) {
     this.backends = backends;
+    this.admission = admission;
     this.home = home;
     this.state = state;
     this.databases = databases;
@@ -130,19 +134,18 @@ public final class IdentityFindings implements FindingSource {
             .formatted(name);
     Remedy abandon =
         new Remedy("abandon", effect, Remedy.Kind.DISCARDS_WRITES, () -> abandonFor(name));
-    return backends
-        .admission()
+    return admission
         .rejection(name)
-        .filter(reason -> backends.admission().awaitsRecovery(name, Obstacle.WRONG_HOME))
+        .filter(reason -> admission.awaitsRecovery(name, Obstacle.WRONG_HOME))
         .map(reason -> new Finding("home/" + name, reason, List.of(abandon)));
   }
 
   private void abandonFor(String instance) {
-    if (!home.is(instance) || !backends.admission().awaitsRecovery(instance, Obstacle.WRONG_HOME)) {
+    if (!home.is(instance) || !admission.awaitsRecovery(instance, Obstacle.WRONG_HOME)) {
       throw changed();
     }
     databases.abandonHome();
-    backends.admission().reconsider(instance);
+    admission.reconsider(instance);
     awaitVerdict(instance);
   }
 

@@ -7,7 +7,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ChangeGuard;
-import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceAdmission;
 import io.stillpoint.engine.deployment.ownership.Observation.Kinship;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
@@ -35,7 +35,7 @@ public final class IdentityGuard implements ChangeGuard {
   private static final Logger LOG = LoggerFactory.getLogger(IdentityGuard.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final BackendDirectory backends;
+  private final InstanceAdmission admission;
   private final OwnershipGuard guard;
   private final HomeLocator homeLocator;
   private final Metadata metadata;
@@ -47,7 +47,7 @@ public final class IdentityGuard implements ChangeGuard {
 
   @Activate
   public IdentityGuard(
-      @Reference BackendDirectory backends,
+      @Reference InstanceAdmission admission,
       @Reference Metadata metadata,
       @Reference OwnershipGuard guard,
       @Reference HomeLocator homeLocator,
@@ -58,7 +58,7 @@ public final class IdentityGuard implements ChangeGuard {
       @Reference InstanceContents contents) {
     this.guard = guard;
     this.homeLocator = homeLocator;
-    this.backends = backends;
+    this.admission = admission;
     this.metadata = metadata;
     this.databases = databases;
     this.verifier = verifier;
@@ -112,7 +112,7 @@ public final class IdentityGuard implements ChangeGuard {
     } else if (databases.isUsed(metadata.home())) {
       return Optional.of(
           "home=%s: the metadata store on '%s' is in use.".formatted(instance, metadata.home()));
-    } else if (!backends.admission().isAdmitted(instance)) {
+    } else if (!admission.isAdmitted(instance)) {
       return Optional.of(
           "home=%s: no such instance is serving. Correct the name, or restart the server."
               .formatted(instance));
@@ -122,8 +122,8 @@ public final class IdentityGuard implements ChangeGuard {
 
   @Override
   public Optional<String> rejection(String instance) {
-    Optional<String> wrongServices = backends.admission().rejection(instance);
-    Optional<String> wrongDatabase = backends.admission().refusal(instance);
+    Optional<String> wrongServices = admission.rejection(instance);
+    Optional<String> wrongDatabase = admission.refusal(instance);
     return wrongServices.or(() -> wrongDatabase);
   }
 

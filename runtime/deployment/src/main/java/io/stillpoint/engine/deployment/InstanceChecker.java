@@ -9,6 +9,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceProperties;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.probe.CompatibilityCheck;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Failures;
 import java.time.Duration;
@@ -34,6 +35,7 @@ public final class InstanceChecker implements InstanceChecks {
   private static final Duration RECHECK_TIMEOUT = Duration.ofSeconds(5);
 
   private final BackendDirectory backends;
+  private final EngineClock clock;
   private final KnownDatabases databases;
   private final InstanceProbes probes;
   private final VersionGate gate;
@@ -41,10 +43,12 @@ public final class InstanceChecker implements InstanceChecks {
   @Activate
   public InstanceChecker(
       @Reference BackendDirectory backends,
+      @Reference EngineClock clock,
       @Reference KnownDatabases databases,
       @Reference InstanceProbes probes,
       @Reference VersionGate gate) {
     this.backends = backends;
+    this.clock = clock;
     this.databases = databases;
     this.probes = probes;
     this.gate = gate;
@@ -63,7 +67,7 @@ public final class InstanceChecker implements InstanceChecks {
         new CompatibilityCheck.Subject(
             storage, snapshots, declared.scanOrder(), declared.concurrency());
     CompatibilityCheck check =
-        new CompatibilityCheck(subject, false, backends.clock().instant(), Deadline.after(TIMEOUT));
+        new CompatibilityCheck(subject, false, clock.instant(), Deadline.after(TIMEOUT));
     // Until the home is verified, nothing shows that the database is not another deployment's.
     return databases.isHomeVerified() ? check.runAll(List.of()) : check.readProbeTable();
   }

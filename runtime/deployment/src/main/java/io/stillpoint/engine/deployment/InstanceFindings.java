@@ -7,6 +7,7 @@ import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceAdmission;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.deployment.ownership.Decision;
 import io.stillpoint.engine.deployment.timeline.Timeline;
@@ -26,6 +27,7 @@ public final class InstanceFindings implements FindingSource {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   private final BackendDirectory backends;
+  private final InstanceAdmission admission;
   private final Metadata metadata;
   private final OwnershipGuard guard;
   private final Timelines timelines;
@@ -34,11 +36,13 @@ public final class InstanceFindings implements FindingSource {
   @Activate
   public InstanceFindings(
       @Reference BackendDirectory backends,
+      @Reference InstanceAdmission admission,
       @Reference Metadata metadata,
       @Reference OwnershipGuard guard,
       @Reference Timelines timelines,
       @Reference Jobs jobs) {
     this.backends = backends;
+    this.admission = admission;
     this.metadata = metadata;
     this.guard = guard;
     this.timelines = timelines;
@@ -65,8 +69,7 @@ public final class InstanceFindings implements FindingSource {
   private Optional<Finding> examine(String instance) {
     return backends.isServing(instance)
         ? timelines.unacknowledgedRollback(instance).map(timeline -> rolledBack(instance, timeline))
-        : backends
-            .admission()
+        : admission
             .refusal(instance)
             .flatMap(reason -> timelines.examine(instance, Deadline.after(TIMEOUT)))
             .filter(decision -> !decision.serves())

@@ -4,12 +4,12 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceProperties;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.probe.CompatibilityCheck;
 import io.stillpoint.engine.backend.probe.Probe;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.server.metadata.GenericStore;
 import io.stillpoint.support.concurrent.Failures;
@@ -21,16 +21,16 @@ import org.osgi.service.component.annotations.Reference;
 /** Points the compatibility check at the services of a leased instance. Thread-safe. */
 @Component(service = InstanceProbes.class)
 public final class InstanceProbes {
-  private final BackendDirectory backends;
+  private final EngineClock clock;
   private final SnapshotDirectory snapshots;
   private final Metadata metadata;
 
   @Activate
   public InstanceProbes(
-      @Reference BackendDirectory backends,
+      @Reference EngineClock clock,
       @Reference SnapshotDirectory snapshots,
       @Reference Metadata metadata) {
-    this.backends = backends;
+    this.clock = clock;
     this.snapshots = snapshots;
     this.metadata = metadata;
   }
@@ -44,7 +44,7 @@ public final class InstanceProbes {
             snapshots.unguarded(instance),
             instance.scanOrder(),
             instance.concurrency());
-    return new CompatibilityCheck(subject, writable, backends.clock().instant(), deadline);
+    return new CompatibilityCheck(subject, writable, clock.instant(), deadline);
   }
 
   /** Returns the test of the metadata store, if the instance is the home. */

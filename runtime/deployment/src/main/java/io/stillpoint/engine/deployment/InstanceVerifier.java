@@ -7,6 +7,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceAdmission;
 import io.stillpoint.engine.backend.InstanceAdmission.Obstacle;
 import io.stillpoint.engine.backend.InstanceProperties;
 import io.stillpoint.engine.backend.Lease;
@@ -48,6 +49,7 @@ import org.osgi.service.component.annotations.Reference;
 public final class InstanceVerifier {
 
   private final BackendDirectory backends;
+  private final InstanceAdmission admission;
   private final Metadata metadata;
   private final KnownDatabases databases;
   private final HomeLocator homeLocator;
@@ -59,6 +61,7 @@ public final class InstanceVerifier {
   @Activate
   public InstanceVerifier(
       @Reference BackendDirectory backends,
+      @Reference InstanceAdmission admission,
       @Reference Metadata metadata,
       @Reference KnownDatabases databases,
       @Reference HomeLocator homeLocator,
@@ -73,6 +76,7 @@ public final class InstanceVerifier {
     this.timelines = timelines;
     this.contents = contents;
     this.backends = backends;
+    this.admission = admission;
     this.guard = guard;
   }
 
@@ -86,18 +90,18 @@ public final class InstanceVerifier {
     String name = lease.properties().name();
     Decision opening = guard.opening(name);
     if (!opening.serves()) {
-      backends.admission().decide(lease, OwnershipGuard.verdictOf(opening));
+      admission.decide(lease, OwnershipGuard.verdictOf(opening));
       return;
     }
     Optional<String> outdated = FormatCheck.refusal(name, lease.service(), Deadline.after(timeout));
     if (outdated.isPresent()) {
-      backends.admission().reject(lease, outdated.get());
+      admission.reject(lease, outdated.get());
       return;
     }
     VersionGate.Attempt version = gate.begin(lease);
     Optional<Verdict> unreadable = version.readEarlierData();
     if (unreadable.isPresent()) {
-      backends.admission().decide(lease, unreadable.get());
+      admission.decide(lease, unreadable.get());
     } else if (locateStore(lease, Deadline.after(timeout))) {
       if (metadata.isHome(name)) {
         admitHome(lease, version, timeout);
@@ -123,10 +127,10 @@ public final class InstanceVerifier {
         // The store was located elsewhere meanwhile, which causes another attempt.
         return;
       } else if (decision.code().offers(Decision.Choice.ABANDON)) {
-        backends.admission().rejectUntilRecovered(lease, Obstacle.WRONG_HOME, decision.message());
+        admission.rejectUntilRecovered(lease, Obstacle.WRONG_HOME, decision.message());
         return;
       } else if (!decision.serves()) {
-        backends.admission().reject(lease, decision.message());
+        admission.reject(lease, decision.message());
         return;
       }
       StoreIdentity identity =
@@ -145,7 +149,7 @@ public final class InstanceVerifier {
           databases.markUsed(name);
         }
       }
-      backends.admission().decide(lease, verdict);
+      admission.decide(lease, verdict);
     }
   }
 
@@ -154,16 +158,16 @@ public final class InstanceVerifier {
     String name = lease.properties().name();
     Decision membership = join(name, lease.service(), Deadline.after(timeout));
     if (membership.code() == Decision.Code.OTHER_DEPLOYMENT) {
-      backends.admission().reject(lease, membership.message());
+      admission.reject(lease, membership.message());
       return;
     } else if (!membership.serves()) {
-      backends.admission().decide(lease, OwnershipGuard.verdictOf(membership));
+      admission.decide(lease, OwnershipGuard.verdictOf(membership));
       return;
     }
     Verdict verdict = verifyVersionAndTimeline(lease, version, timeout);
     // If the store was located here meanwhile, the next attempt admits the instance as the home.
     if (!metadata.isHome(name)) {
-      backends.admission().decide(lease, verdict);
+      admission.decide(lease, verdict);
     }
   }
 
@@ -232,21 +236,21 @@ public final class InstanceVerifier {
     } catch (UnreadableRecordException e) {
       String reason =
           "The metadata store on the instance '%s' is damaged, or another build of Stillpoint has written it. Restore it, or export its tables with that build. %s";
-      backends.admission().reject(lease, reason.formatted(name, e.getMessage()));
+      admission.reject(lease, reason.formatted(name, e.getMessage()));
       return false;
     } catch (ServiceException e) {
       homeLocator
           .deadEnd()
-          .ifPresent(end -> backends.admission().decide(lease, Verdict.pending(end.problem())));
+          .ifPresent(end -> admission.decide(lease, Verdict.pending(end.problem())));
       throw e;
     } catch (StorageException e) {
       if (!StoreLostException.isCauseOf(e)) {
         // The backend may be reporting a loss in its own words, so the operator must see them.
         String reason = "The metadata store on the instance '%s' cannot be read. %s";
-        backends.admission().decide(lease, Verdict.pending(reason.formatted(name, e.getMessage())));
+        admission.decide(lease, Verdict.pending(reason.formatted(name, e.getMessage())));
         throw e;
       } else if (metadata.isHome(name)) {
-        backends.admission().reject(lease, Throwables.message(e));
+        admission.reject(lease, Throwables.message(e));
         return false;
       }
       // A former home can still serve its tables.
@@ -317,7 +321,7 @@ public final class InstanceVerifier {
     try (Lease<CoordinationStore> store = metadata.lease()) {
       MoveMarker.read(store.service(), deadline).ifPresent(marker -> homeLocator.doubt());
       if (hasAnotherId(store.service(), deadline)) {
-        backends.admission().reconsider(metadata.home());
+        admission.reconsider(metadata.home());
         return;
       }
     }

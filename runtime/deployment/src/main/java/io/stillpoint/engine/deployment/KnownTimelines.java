@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.deployment.timeline.History;
 import io.stillpoint.engine.deployment.timeline.Timeline;
+import io.stillpoint.engine.time.EngineClock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,10 +29,13 @@ public final class KnownTimelines {
   private final Instant started;
 
   @Activate
-  public KnownTimelines(@Reference BackendDirectory backends, @Reference Timelines timelines) {
+  public KnownTimelines(
+      @Reference BackendDirectory backends,
+      @Reference EngineClock clock,
+      @Reference Timelines timelines) {
     this.backends = backends;
     this.timelines = timelines;
-    started = backends.clock().instant();
+    started = clock.instant();
   }
 
   /** Returns whether a time precedes this server's start, so that it may have missed a rollback. */

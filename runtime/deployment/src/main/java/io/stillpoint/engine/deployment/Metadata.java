@@ -6,6 +6,7 @@ import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceAdmission;
 import io.stillpoint.engine.backend.Lease;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,15 +31,18 @@ public final class Metadata {
   private static final int PAGE_SIZE = 200;
 
   private final BackendDirectory backends;
+  private final InstanceAdmission admission;
   private final HomeName home;
   private final HomeLocator locator;
 
   @Activate
   public Metadata(
       @Reference BackendDirectory backends,
+      @Reference InstanceAdmission admission,
       @Reference HomeName home,
       @Reference HomeLocator locator) {
     this.backends = backends;
+    this.admission = admission;
     this.home = home;
     this.locator = locator;
   }
@@ -67,7 +71,7 @@ public final class Metadata {
 
   /** Like {@link #lease}, but lets the home instance use its own store in order to be admitted. */
   Lease<CoordinationStore> leaseToVerify(String instance) {
-    return isHome(instance) && !backends.admission().isAdmitted(instance)
+    return isHome(instance) && !admission.isAdmitted(instance)
         ? backends.leaseCoordination(instance)
         : lease();
   }

@@ -1,6 +1,6 @@
 package io.stillpoint.engine.deployment;
 
-import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceAdmission;
 import io.stillpoint.engine.backend.Verdict;
 import io.stillpoint.engine.deployment.ownership.Decision;
 import io.stillpoint.engine.deployment.ownership.Decision.Subject;
@@ -21,18 +21,18 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(service = OwnershipGuard.class)
 public final class OwnershipGuard {
-  private final BackendDirectory backends;
+  private final InstanceAdmission admission;
   private final HomeName home;
   private final LocalState state;
   private final KnownDatabases databases;
 
   @Activate
   public OwnershipGuard(
-      @Reference BackendDirectory backends,
+      @Reference InstanceAdmission admission,
       @Reference HomeName home,
       @Reference LocalState state,
       @Reference KnownDatabases databases) {
-    this.backends = backends;
+    this.admission = admission;
     this.home = home;
     this.state = state;
     this.databases = databases;
@@ -78,7 +78,7 @@ public final class OwnershipGuard {
   private Standing standing() {
     // Read first: the server notes a possible clone before it admits the home. A home that was
     // admitted once counts during its outages, so that other instances carry on.
-    boolean verified = databases.isHomeVerified() || backends.admission().isAdmitted(home.get());
+    boolean verified = databases.isHomeVerified() || admission.isAdmitted(home.get());
     if (state.damage().isPresent()) {
       return Standing.DAMAGED_STATE;
     } else if (databases.isOnPossibleClone(home.get())) {

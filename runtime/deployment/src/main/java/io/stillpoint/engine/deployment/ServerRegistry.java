@@ -14,7 +14,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.CallCounts;
 import io.stillpoint.engine.admin.CallCounts.Tally;
-import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BackendServices;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
@@ -142,12 +142,13 @@ public final class ServerRegistry {
 
   @Activate
   public ServerRegistry(
-      @Reference BackendDirectory backends,
+      @Reference BackendServices services,
+      @Reference EngineClock clock,
       @Reference Metadata metadata,
       @Reference ServerFolder folder,
       @Reference LocalState state,
       @Reference KnownDatabases databases) {
-    clock = backends.clock();
+    this.clock = clock;
     this.metadata = metadata;
     LocalState.Section<Optional<String>> saved = state.text("server");
     LocalState.Section<FolderPlace> lastPlace =
@@ -167,9 +168,8 @@ public final class ServerRegistry {
     } catch (AdminException e) {
       LOG.warn("The server's ID may change at the next start: {}", e.toString());
     }
-    backends
-        .services()
-        .identifyServer(id, instance -> new EpochMark(new InstanceNote(state, instance, "epoch")));
+    services.identifyServer(
+        id, instance -> new EpochMark(new InstanceNote(state, instance, "epoch")));
   }
 
   /** Returns this server's ID, which is kept in the {@link LocalState}. */

@@ -7,6 +7,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceAdmission;
 import io.stillpoint.engine.backend.InstanceProperties;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.Verdict;
@@ -16,6 +17,7 @@ import io.stillpoint.engine.deployment.timeline.InstanceRecord;
 import io.stillpoint.engine.deployment.timeline.StampEntry;
 import io.stillpoint.engine.deployment.timeline.Timeline;
 import io.stillpoint.engine.deployment.timeline.UnconfirmedMove;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.InstanceFailure;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Retry;
@@ -58,6 +60,8 @@ public final class Timelines {
   private static final Retry RETRY = Retry.on(StaleRevisionException.class).atMost(20);
 
   private final BackendDirectory backends;
+  private final InstanceAdmission admission;
+  private final EngineClock clock;
   private final Metadata metadata;
   private final ServerRegistry servers;
   private final InstanceContents contents;
@@ -101,6 +105,8 @@ public final class Timelines {
   @Activate
   public Timelines(
       @Reference BackendDirectory backends,
+      @Reference InstanceAdmission admission,
+      @Reference EngineClock clock,
       @Reference Metadata metadata,
       @Reference ServerRegistry servers,
       @Reference InstanceContents contents,
@@ -110,6 +116,8 @@ public final class Timelines {
     this.guard = guard;
     this.state = state;
     this.backends = backends;
+    this.admission = admission;
+    this.clock = clock;
     this.metadata = metadata;
     this.servers = servers;
     this.contents = contents;
@@ -174,7 +182,7 @@ public final class Timelines {
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
       Decision opening = guard.opening(instance);
       if (!opening.serves()) {
-        backends.admission().decide(lease, OwnershipGuard.verdictOf(opening));
+        admission.decide(lease, OwnershipGuard.verdictOf(opening));
       } else if (lease.properties().durable()) {
         decide(lease, TimelineCheck::verify, deadline);
       }
@@ -214,7 +222,7 @@ public final class Timelines {
 
   /** Decides again on an instance that awaits admission, without a write to its database. */
   Optional<Decision> examine(String instance, Deadline deadline) {
-    try (Lease<StorageEngine> lease = backends.admission().lease(instance)) {
+    try (Lease<StorageEngine> lease = admission.lease(instance)) {
       return lease == null
           ? Optional.empty()
           : Optional.of(check(lease, TimelineCheck::examine, deadline).decision());
@@ -227,7 +235,7 @@ public final class Timelines {
    * @throws ServiceException if the instance is not connected, or has been admitted meanwhile
    */
   public void choose(String instance, Deadline deadline) {
-    try (Lease<StorageEngine> lease = backends.admission().lease(instance)) {
+    try (Lease<StorageEngine> lease = admission.lease(instance)) {
       if (lease == null) {
         throw ServiceException.validation("The instance has just changed. See backend:list.");
       }
@@ -277,7 +285,7 @@ public final class Timelines {
         lease,
         check -> {
           Verdict verdict = action.apply(check);
-          backends.admission().decide(lease, verdict);
+          admission.decide(lease, verdict);
           return verdict;
         },
         deadline);
@@ -294,7 +302,7 @@ public final class Timelines {
           () ->
               action.apply(
                   new TimelineCheck(
-                      backends.clock(),
+                      clock,
                       guard,
                       metadata,
                       servers,
@@ -313,8 +321,8 @@ public final class Timelines {
         instance,
         name ->
             new Tracked(
-                new Witness(state, name, backends.clock()),
-                new PeerWatch(state, name, backends.clock()),
+                new Witness(state, name, clock),
+                new PeerWatch(state, name, clock),
                 new ReentrantLock()));
   }
 
@@ -337,7 +345,7 @@ public final class Timelines {
         instance,
         lease.service(),
         Addresses.of(instance, servers.id(), folder),
-        backends.admission().isAdmitted(instance.name()),
+        admission.isAdmitted(instance.name()),
         () -> metadata.leaseToVerify(instance.name()));
   }
 

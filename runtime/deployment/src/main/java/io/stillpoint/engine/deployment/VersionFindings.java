@@ -30,6 +30,7 @@ public final class VersionFindings implements FindingSource {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final BackendDirectory backends;
+  private final InstanceAdmission admission;
   private final BackendVersions versions;
   private final VersionGate gate;
   private final InstanceProbes probes;
@@ -37,10 +38,12 @@ public final class VersionFindings implements FindingSource {
   @Activate
   public VersionFindings(
       @Reference BackendDirectory backends,
+      @Reference InstanceAdmission admission,
       @Reference BackendVersions versions,
       @Reference VersionGate gate,
       @Reference InstanceProbes probes) {
     this.backends = backends;
+    this.admission = admission;
     this.versions = versions;
     this.gate = gate;
     this.probes = probes;
@@ -61,9 +64,8 @@ public final class VersionFindings implements FindingSource {
   }
 
   private Optional<String> rejectedVersion(InstanceState instance) {
-    return backends
-            .admission()
-            .awaitsRecovery(instance.name(), InstanceAdmission.Obstacle.INCOMPATIBLE_VERSION)
+    return admission.awaitsRecovery(
+            instance.name(), InstanceAdmission.Obstacle.INCOMPATIBLE_VERSION)
         ? versions.fingerprint(instance.properties())
         : Optional.empty();
   }

@@ -3,7 +3,6 @@ package io.stillpoint.engine.deployment;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.CompatibilityResult;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.BackendVersions;
 import io.stillpoint.engine.backend.InstanceAdmission;
 import io.stillpoint.engine.backend.Lease;
@@ -83,11 +82,11 @@ public final class VersionGate {
 
   @Activate
   public VersionGate(
-      @Reference BackendDirectory backends,
+      @Reference InstanceAdmission admission,
       @Reference BackendVersions versions,
       @Reference InstanceProbes probes,
       @Reference LocalState state) {
-    admission = backends.admission();
+    this.admission = admission;
     this.versions = versions;
     this.probes = probes;
     this.state = state;

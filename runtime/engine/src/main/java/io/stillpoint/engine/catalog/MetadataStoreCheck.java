@@ -29,11 +29,11 @@ public final class MetadataStoreCheck implements HealthCheck, MetricSource {
   @Activate
   public MetadataStoreCheck(
       @Reference Metadata metadata,
-      @Reference TableDirectory tables,
+      @Reference RegistryCache registrations,
       @Reference SettingsSource settings) {
     this.metadata = metadata;
     this.settings = settings;
-    cache = tables.registrations();
+    cache = registrations;
   }
 
   @Override

@@ -32,10 +32,10 @@ public final class PlacementMetrics implements MetricSource {
   public PlacementMetrics(
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
-      @Reference TableDirectory tables) {
+      @Reference RegistryCache registrations) {
     this.backends = backends;
     this.metadata = metadata;
-    registrations = tables.registrations();
+    this.registrations = registrations;
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
@@ -21,6 +22,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>A listed table is located by the usual rule, so a copy that the registry had ruled out stays
  * ruled out. A table that is too new for the listing is looked for on the instances. Thread-safe.
  */
+@Component(service = RegistryCache.class)
 public final class RegistryCache {
   private static final Logger LOG = LoggerFactory.getLogger(RegistryCache.class);
 
@@ -50,6 +55,7 @@ public final class RegistryCache {
   private static final Duration MAX_REGISTRATION_DELAY = Duration.ofMinutes(1);
 
   private final BackendDirectory backends;
+  private final EngineClock clock;
   private final Metadata metadata;
   private final NameRegistry registry;
   private final TableLocator locator;
@@ -88,9 +94,15 @@ public final class RegistryCache {
     }
   }
 
-  RegistryCache(
-      BackendDirectory backends, Metadata metadata, NameRegistry registry, TableLocator locator) {
+  @Activate
+  public RegistryCache(
+      @Reference BackendDirectory backends,
+      @Reference EngineClock clock,
+      @Reference Metadata metadata,
+      @Reference NameRegistry registry,
+      @Reference TableLocator locator) {
     this.backends = backends;
+    this.clock = clock;
     this.metadata = metadata;
     this.registry = registry;
     this.locator = locator;
@@ -98,7 +110,7 @@ public final class RegistryCache {
 
   /** Lists the registry again. Blocks, and fails as {@link Metadata} does. */
   List<TableRegistration> refresh() {
-    Instant start = backends.clock().instant();
+    Instant start = clock.instant();
     Deadline prompt = Deadline.after(TIMEOUT.dividedBy(2));
     try {
       Duration timeout = hanging ? LONG_TIMEOUT : TIMEOUT;

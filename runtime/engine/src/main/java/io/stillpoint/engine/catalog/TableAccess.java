@@ -40,6 +40,7 @@ public final class TableAccess {
 
   private final BackendDirectory backends;
   private final TableDirectory tables;
+  private final WriteNotices notices;
   private final Executor workers;
 
   /**
@@ -48,15 +49,17 @@ public final class TableAccess {
    * @param workers runs lookups that miss the cache, and waits for swaps and bundle updates; owned
    *     by the caller
    */
-  public TableAccess(BackendDirectory backends, TableDirectory tables, Executor workers) {
+  public TableAccess(
+      BackendDirectory backends, TableDirectory tables, WriteNotices notices, Executor workers) {
     this.backends = backends;
     this.tables = tables;
+    this.notices = notices;
     this.workers = workers;
   }
 
   /** Creates an accessor for a background job that uses only {@link #withTableBlocking}. */
-  public TableAccess(BackendDirectory backends, TableDirectory tables) {
-    this(backends, tables, Runnable::run);
+  public TableAccess(BackendDirectory backends, TableDirectory tables, WriteNotices notices) {
+    this(backends, tables, notices, Runnable::run);
   }
 
   /**
@@ -117,14 +120,12 @@ public final class TableAccess {
         ref,
         context,
         (table, storage) ->
-            tables
-                .notices()
-                .around(
-                    List.of(table),
-                    storage,
-                    workers,
-                    context.deadline(),
-                    () -> call.apply(table, storage)));
+            notices.around(
+                List.of(table),
+                storage,
+                workers,
+                context.deadline(),
+                () -> call.apply(table, storage)));
   }
 
   /** Like {@link #withTables}, for a callback that writes items. See {@link WriteNotices}. */
@@ -134,14 +135,12 @@ public final class TableAccess {
         refs,
         context,
         (opened, storage) ->
-            tables
-                .notices()
-                .around(
-                    opened.values(),
-                    storage,
-                    workers,
-                    context.deadline(),
-                    () -> call.apply(opened, storage)));
+            notices.around(
+                opened.values(),
+                storage,
+                workers,
+                context.deadline(),
+                () -> call.apply(opened, storage)));
   }
 
   /**
@@ -150,7 +149,7 @@ public final class TableAccess {
   public <T> T withTableBlocking(
       TableRef ref, CallContext context, BiFunction<TableHandle, StorageEngine, T> call) {
     return Stages.await(
-        new TableAccess(backends, tables)
+        new TableAccess(backends, tables, notices)
             .withTable(
                 ref, context, (table, storage) -> Stages.completed(call.apply(table, storage))));
   }

@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.error.ErrorType;
@@ -40,14 +41,14 @@ public final class TableDirectory {
   private static final String NOT_FOUND = "Requested resource not found";
   private static final Duration MAX_ROUTE_AGE = Duration.ofSeconds(5);
 
-  private final BackendDirectory backends;
+  private final EngineClock clock;
   private final Metadata metadata;
   private final NameRegistry registry;
   private final Duration maxRouteAge;
   private final TableLocator locator;
   private final RegistryCache registrations;
   private final WriteBarrier writeBarrier;
-  private final WriteNotices notices;
+
   private final Map<Name, Route> routes = new ConcurrentHashMap<>();
 
   private record Name(String account, String table) {
@@ -61,27 +62,30 @@ public final class TableDirectory {
   @Activate
   public TableDirectory(
       @Reference BackendDirectory backends,
+      @Reference EngineClock clock,
       @Reference Metadata metadata,
-      @Reference NameRegistry registry) {
-    this(backends, metadata, registry, MAX_ROUTE_AGE);
+      @Reference NameRegistry registry,
+      @Reference TableLocator locator,
+      @Reference RegistryCache registrations) {
+    this(backends, clock, metadata, registry, locator, registrations, MAX_ROUTE_AGE);
   }
 
-  private TableDirectory(
-      BackendDirectory backends, Metadata metadata, NameRegistry registry, Duration maxRouteAge) {
-    this.backends = backends;
+  /** Creates a directory with another lifetime for its routes. */
+  public TableDirectory(
+      BackendDirectory backends,
+      EngineClock clock,
+      Metadata metadata,
+      NameRegistry registry,
+      TableLocator locator,
+      RegistryCache registrations,
+      Duration maxRouteAge) {
+    this.clock = clock;
     this.metadata = metadata;
     this.registry = registry;
-    this.locator = new TableLocator(backends, metadata, registry);
-    this.registrations = new RegistryCache(backends, metadata, registry, locator);
+    this.locator = locator;
+    this.registrations = registrations;
     this.writeBarrier = new WriteBarrier(backends, this);
-    this.notices = new WriteNotices(backends.clock());
     this.maxRouteAge = maxRouteAge;
-  }
-
-  /** Creates a directory outside the OSGi framework, with another lifetime for its routes. */
-  public static TableDirectory of(
-      BackendDirectory backends, Metadata metadata, NameRegistry registry, Duration maxRouteAge) {
-    return new TableDirectory(backends, metadata, registry, maxRouteAge);
   }
 
   public Duration maxRouteAge() {
@@ -90,19 +94,7 @@ public final class TableDirectory {
 
   /** Returns when a route expires if the registry confirms it now. */
   public Countdown newRouteExpiry() {
-    return backends.clock().after(maxRouteAge);
-  }
-
-  public TableLocator locator() {
-    return locator;
-  }
-
-  public WriteNotices notices() {
-    return notices;
-  }
-
-  public RegistryCache registrations() {
-    return registrations;
+    return clock.after(maxRouteAge);
   }
 
   /** Returns the instance that a table is probably on, or null if unknown. Never blocks. */

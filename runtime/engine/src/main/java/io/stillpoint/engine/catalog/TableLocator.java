@@ -21,6 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 
 /**
  * Finds the copy of a table that may serve requests, and changes the roles of copies.
@@ -30,6 +33,7 @@ import java.util.function.Function;
  * promotes that successor if necessary, which keeps the table available when a server crashes
  * during cutover. Any other state needs an operator. Methods block. Thread-safe.
  */
+@Component(service = TableLocator.class)
 public final class TableLocator {
   private final BackendDirectory backends;
   private final Metadata metadata;
@@ -38,7 +42,11 @@ public final class TableLocator {
   /** For each table that has moved, the listed registration with the highest cutover number. */
   private volatile Map<TableId, TableRegistration> latestCutovers = Map.of();
 
-  public TableLocator(BackendDirectory backends, Metadata metadata, NameRegistry registry) {
+  @Activate
+  public TableLocator(
+      @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
+      @Reference NameRegistry registry) {
     this.backends = backends;
     this.metadata = metadata;
     this.registry = registry;

@@ -9,6 +9,8 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableLineage;
 import io.stillpoint.format.table.TableStatus;
@@ -25,6 +27,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,11 +42,13 @@ import org.slf4j.LoggerFactory;
  * run in the background. A caller waits briefly and then falls back to the previous result.
  * Thread-safe.
  */
-public final class TableSizes {
+@Component(service = TableSizes.class)
+public final class TableSizes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TableSizes.class);
   private static final Duration MAX_TTL = Duration.ofMinutes(1);
   private static final Duration MIN_TTL = Duration.ofSeconds(1);
   private static final int COST_FACTOR = 100;
+  private static final int THREADS = 3;
 
   /**
    * An empty table is usually new and about to be loaded, and slow only because the JVM is cold.
@@ -60,6 +68,7 @@ public final class TableSizes {
   private static final SpaceSize EMPTY = new SpaceSize(0, 0);
 
   private final BackendDirectory backends;
+  private final EngineClock clock;
   private final Executor executor;
   private final Duration timeout;
   private final Map<TableId, Measurement> measurements = new ConcurrentHashMap<>();
@@ -86,12 +95,16 @@ public final class TableSizes {
     }
   }
 
-  public TableSizes(BackendDirectory backends, Executor executor) {
-    this(backends, executor, TIMEOUT);
+  /** Measures on threads of its own, because a measurement must not delay other work. */
+  @Activate
+  public TableSizes(@Reference BackendDirectory backends, @Reference EngineClock clock) {
+    this(backends, clock, new Scheduler(clock, "measure", THREADS), TIMEOUT);
   }
 
-  TableSizes(BackendDirectory backends, Executor executor, Duration timeout) {
+  public TableSizes(
+      BackendDirectory backends, EngineClock clock, Executor executor, Duration timeout) {
     this.backends = backends;
+    this.clock = clock;
     this.executor = executor;
     this.timeout = timeout;
   }
@@ -114,7 +127,7 @@ public final class TableSizes {
             (key, known) -> known.lineage().equals(table.definition().lineage()) ? known : null);
     if (table.status() == TableStatus.DELETING
         || table.isPending()
-        || (last != null && last.staleAtNanos() - backends.clock().nanoTime() > 0)) {
+        || (last != null && last.staleAtNanos() - clock.nanoTime() > 0)) {
       return Optional.ofNullable(last).map(Measurement::sizes);
     }
     try {
@@ -137,6 +150,14 @@ public final class TableSizes {
     measurements.remove(table);
   }
 
+  @Deactivate
+  @Override
+  public void close() {
+    if (executor instanceof Scheduler own) {
+      own.close();
+    }
+  }
+
   private FutureTask<Measurement> startOrJoin(TableInfo table) {
     TableId id = table.definition().id();
     FutureTask<Measurement> fresh = new FutureTask<>(() -> measureAndCache(table));
@@ -157,9 +178,9 @@ public final class TableSizes {
     TableId id = table.definition().id();
     Deadline deadline = Deadline.after(timeout);
     try {
-      long start = backends.clock().nanoTime();
+      long start = clock.nanoTime();
       Sizes sizes = measure(table, deadline);
-      long now = backends.clock().nanoTime();
+      long now = clock.nanoTime();
       int factor = sizes.items().equals(EMPTY) ? EMPTY_COST_FACTOR : COST_FACTOR;
       long ttlNanos =
           Math.max(MIN_TTL.toNanos(), Math.min(MAX_TTL.toNanos(), factor * (now - start)));
@@ -174,7 +195,7 @@ public final class TableSizes {
             new Measurement(
                 last == null ? null : last.fallback().orElse(null),
                 table.definition().lineage(),
-                backends.clock().nanoTime() + TIMEOUT_COOLDOWN.toNanos()));
+                clock.nanoTime() + TIMEOUT_COOLDOWN.toNanos()));
       }
       throw e;
     } finally {

@@ -28,6 +28,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 
 /**
  * Records in each instance's database which tables are being written to, so that background work
@@ -37,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #MAX_READ_GAP} after the commit of every acknowledged write. Only tables with a change log
  * or TTL get notices. Thread-safe.
  */
+@Component(service = WriteNotices.class)
 public final class WriteNotices {
   /** Whoever reads the notices at least this often misses none. */
   public static final Duration MAX_READ_GAP = Duration.ofSeconds(15);
@@ -72,7 +76,8 @@ public final class WriteNotices {
     public static final Activity NONE = new Activity(Set.of(), Set.of());
   }
 
-  WriteNotices(EngineClock clock) {
+  @Activate
+  public WriteNotices(@Reference EngineClock clock) {
     this.clock = clock;
   }
 

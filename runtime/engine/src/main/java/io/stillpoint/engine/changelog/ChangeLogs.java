@@ -13,14 +13,18 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.RegistryCache;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.catalog.TableLocator;
+import io.stillpoint.engine.catalog.WriteNotices;
 import io.stillpoint.engine.job.NextRun;
 import io.stillpoint.engine.job.TablePoller;
 import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.ServingPeriod;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.ChangeLogSettings;
@@ -45,6 +49,10 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +60,7 @@ import org.slf4j.LoggerFactory;
  * Gives access to the change logs of serving and of sealed tables, and sequences and trims them in
  * the background. Thread-safe.
  */
+@Component(service = ChangeLogs.class, immediate = true)
 public final class ChangeLogs implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeLogs.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
@@ -70,7 +79,10 @@ public final class ChangeLogs implements AutoCloseable {
   private static final Duration MAX_LAG = Duration.ofMinutes(1);
 
   private final BackendDirectory backends;
+  private final EngineClock clock;
   private final TableDirectory tables;
+  private final TableLocator locator;
+  private final RegistryCache registrations;
   private final TableAccess access;
   private final Sequencer sequencer;
   private final TablePoller<Maintenance> poller;
@@ -80,11 +92,22 @@ public final class ChangeLogs implements AutoCloseable {
           .executor(Runnable::run)
           .build(table -> new HeadLocator());
 
-  public ChangeLogs(BackendDirectory backends, TableDirectory tables, TableWatcher watcher) {
+  @Activate
+  public ChangeLogs(
+      @Reference BackendDirectory backends,
+      @Reference EngineClock clock,
+      @Reference TableDirectory tables,
+      @Reference TableLocator locator,
+      @Reference RegistryCache registrations,
+      @Reference WriteNotices notices,
+      @Reference TableWatcher watcher) {
     this.backends = backends;
+    this.clock = clock;
     this.tables = tables;
-    access = new TableAccess(backends, tables);
-    sequencer = new Sequencer(backends.clock());
+    this.locator = locator;
+    this.registrations = registrations;
+    access = new TableAccess(backends, tables, notices);
+    sequencer = new Sequencer(clock);
     poller =
         watcher.newPoller(
             "sequencer",
@@ -163,11 +186,10 @@ public final class ChangeLogs implements AutoCloseable {
    */
   public Optional<LocatedTable> findSealed(TableRef ref, CallContext context) {
     Optional<LocatedTable> sealed =
-        tables
-            .registrations()
+        registrations
             .find(context.account(), ref.name(), context.deadline())
             .filter(row -> ref.belongsTo(context.account()))
-            .flatMap(row -> tables.locator().locate(row, context.deadline()))
+            .flatMap(row -> locator.locate(row, context.deadline()))
             .filter(LocatedTable::isSealed);
     sealed.ifPresent(table -> context.authorize(table.definition()));
     return sealed;
@@ -218,6 +240,7 @@ public final class ChangeLogs implements AutoCloseable {
     return Duration.between(until, sequencer.clock().instant());
   }
 
+  @Deactivate
   @Override
   public void close() {
     poller.close();
@@ -232,11 +255,11 @@ public final class ChangeLogs implements AutoCloseable {
   private final class Maintenance implements TablePoller.Task {
     private final TableDefinition table;
     private volatile Instant sequencedUntil = sequencer.clock().instant();
-    private final FenceSchedule fences = new FenceSchedule(backends.clock());
-    private Countdown nextTrim = backends.clock().after(TRIM_INTERVAL);
+    private final FenceSchedule fences = new FenceSchedule(clock);
+    private Countdown nextTrim = clock.after(TRIM_INTERVAL);
 
     /** Spaces out failing fences, because each attempt can hold up the table's writers. */
-    private Countdown nextUpkeep = backends.clock().after(Duration.ZERO);
+    private Countdown nextUpkeep = clock.after(Duration.ZERO);
 
     /** When the current series of trims began; null if the last one left nothing to trim. */
     private volatile @Nullable Instant trimmingSince;
@@ -323,7 +346,7 @@ public final class ChangeLogs implements AutoCloseable {
           boolean moreToTrim = sequencer.trim(log);
           if (!moreToTrim) {
             trimmingSince = null;
-            nextTrim = backends.clock().after(TRIM_INTERVAL);
+            nextTrim = clock.after(TRIM_INTERVAL);
           }
         }
         return nextTrim.hasPassed();
@@ -333,7 +356,7 @@ public final class ChangeLogs implements AutoCloseable {
             table.name(),
             e.getMessage());
         upkeepProblem = String.valueOf(e.getMessage());
-        nextUpkeep = backends.clock().after(TRIM_INTERVAL);
+        nextUpkeep = clock.after(TRIM_INTERVAL);
         return false;
       }
     }

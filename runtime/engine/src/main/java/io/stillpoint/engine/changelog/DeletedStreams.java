@@ -20,6 +20,7 @@ import io.stillpoint.api.storage.TableState;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableDirectory;
@@ -29,6 +30,7 @@ import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.job.transfer.Flush;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.format.table.SystemTables;
@@ -70,16 +72,21 @@ public final class DeletedStreams {
   private static final int MAX_CHUNKS_PER_LOAD = 100;
 
   private final BackendDirectory backends;
+  private final JobBudget budget;
+  private final EngineClock clock;
   private final Metadata metadata;
   private final Sequencer sequencer;
 
   /** The next chunk of each unfinished copy. After a restart, a copy begins again. */
   private final Map<TableId, Long> progress = new ConcurrentHashMap<>();
 
-  public DeletedStreams(BackendDirectory backends, Metadata metadata) {
+  public DeletedStreams(
+      BackendDirectory backends, JobBudget budget, EngineClock clock, Metadata metadata) {
     this.backends = backends;
+    this.budget = budget;
+    this.clock = clock;
     this.metadata = metadata;
-    sequencer = new Sequencer(backends.clock());
+    sequencer = new Sequencer(clock);
   }
 
   /**
@@ -119,9 +126,7 @@ public final class DeletedStreams {
     ChangeLog copy =
         new ChangeLog(log.table(), log.storage(), log.deadlines(), new HeadLocator(), holder);
     BatchSizer sizer =
-        backends
-            .budget()
-            .batchSizer(log.table().instance(), table, "save log", MAX_CHUNKS_PER_LOAD);
+        budget.batchSizer(log.table().instance(), table, "save log", MAX_CHUNKS_PER_LOAD);
     long next = progress.getOrDefault(table, head.first());
     while (next < head.next()) {
       long from = next;
@@ -156,7 +161,7 @@ public final class DeletedStreams {
 
   private TableRevision createHolder(ChangeLog log) {
     TableDefinition holder = holderOf(log.table().definition());
-    NewTable table = SystemTables.creation(holder, backends.clock().instant());
+    NewTable table = SystemTables.creation(holder, clock.instant());
     return log.storage()
         .describe(holder.id(), log.deadlines().get())
         .orElseGet(() -> log.storage().create(table, log.deadlines().get()))
@@ -236,7 +241,7 @@ public final class DeletedStreams {
   }
 
   private void dropHolders(StorageEngine storage) {
-    Instant horizon = backends.clock().instant().minus(HOLDER_LIFETIME);
+    Instant horizon = clock.instant().minus(HOLDER_LIFETIME);
     storage.tables(defaultDeadline()).stream()
         .filter(table -> table.account().equals(SystemTables.ACCOUNT))
         .filter(table -> table.name().startsWith(HOLDER_PREFIX) && table.state() == TableState.LIVE)
@@ -253,7 +258,7 @@ public final class DeletedStreams {
   }
 
   private List<StreamDefinition> readableStreams(TableDefinition table) {
-    return ChangeLogSettings.of(table).readableStreams(backends.clock().instant());
+    return ChangeLogSettings.of(table).readableStreams(clock.instant());
   }
 
   private static String key(String account, String table, String label) {

@@ -8,7 +8,7 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
-import io.stillpoint.engine.table.lifecycle.ControlPlane;
+import io.stillpoint.engine.table.lifecycle.TableLifecycle;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.server.config.Development;
@@ -34,7 +34,7 @@ public final class DevelopmentInstance {
   private final boolean enabled;
   private final BackendDirectory backends;
   private final FeatureHost host;
-  private final ControlPlane control;
+  private final TableLifecycle lifecycle;
   private final List<ResetListener> listeners = new CopyOnWriteArrayList<>();
 
   @Activate
@@ -42,11 +42,11 @@ public final class DevelopmentInstance {
       BundleContext context,
       @Reference BackendDirectory backends,
       @Reference FeatureHost host,
-      @Reference ControlPlane control) {
+      @Reference TableLifecycle lifecycle) {
     enabled = Development.isEnabled(context::getProperty);
     this.backends = backends;
     this.host = host;
-    this.control = control;
+    this.lifecycle = lifecycle;
   }
 
   /** Returns whether the server runs with {@code --dev}. Does not block. */
@@ -87,7 +87,7 @@ public final class DevelopmentInstance {
             .filter(table -> table.isLive() || !host.hasActiveIntent(table.definition().id()))
             .map(DevelopmentInstance::withNothingToSave)
             .toList();
-    control.lifecycle().deleteNow(live, deadline);
+    lifecycle.deleteNow(live, deadline);
     Set<TableId> ids = tables.stream().map(TableRegistration::table).collect(Collectors.toSet());
     ids.forEach(host::invalidateSizes);
     if (host.registrations().stream().anyMatch(row -> ids.contains(row.table()))) {
@@ -103,8 +103,7 @@ public final class DevelopmentInstance {
 
   /** Makes the streams of some accounts' deleted tables unreadable ahead of their time. */
   public void discardDeletedStreams(Predicate<String> accounts) {
-    control
-        .lifecycle()
+    lifecycle
         .deletedStreams()
         .discard(
             table -> table.instance().equals(NAME) && accounts.test(table.definition().account()));

@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BackendServices;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.settings.SettingsSource;
@@ -11,10 +12,12 @@ import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.RegistryCache;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntents;
+import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.changelog.ChangeLogs;
@@ -27,8 +30,9 @@ import io.stillpoint.engine.dynamodb.authorization.Listings;
 import io.stillpoint.engine.dynamodb.stream.StreamOperations;
 import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.job.transfer.TableData;
-import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.table.lifecycle.TableFinder;
+import io.stillpoint.engine.table.lifecycle.TableLifecycle;
+import io.stillpoint.engine.table.lifecycle.TransitionScheduler;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
@@ -62,6 +66,9 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = FeatureHost.class)
 public final class FeatureHost {
   private final BackendDirectory backends;
+  private final BackendServices services;
+  private final JobBudget budget;
+  private final EngineClock clock;
   private final OwnershipGuard guard;
   private final Metadata metadata;
   private final DeploymentId deploymentId;
@@ -69,12 +76,21 @@ public final class FeatureHost {
   private final NameRegistry registry;
   private final DefinitionCache definitions;
   private final TableDirectory tables;
-  private final ControlPlane control;
+  private final TableLocator locator;
+  private final RegistryCache registrations;
+  private final TableLifecycle lifecycle;
+  private final TransitionScheduler transitions;
+  private final TableSizes sizes;
+  private final TableWatcher watcher;
+  private final ChangeLogs changeLogs;
   private final SettingsSource settings;
 
   @Activate
   public FeatureHost(
       @Reference BackendDirectory backends,
+      @Reference BackendServices services,
+      @Reference JobBudget budget,
+      @Reference EngineClock clock,
       @Reference Metadata metadata,
       @Reference DeploymentId deploymentId,
       @Reference KnownTimelines knownTimelines,
@@ -82,17 +98,32 @@ public final class FeatureHost {
       @Reference DefinitionCache definitions,
       @Reference OwnershipGuard guard,
       @Reference TableDirectory tables,
-      @Reference ControlPlane control,
+      @Reference TableLocator locator,
+      @Reference RegistryCache registrations,
+      @Reference TableLifecycle lifecycle,
+      @Reference TransitionScheduler transitions,
+      @Reference TableSizes sizes,
+      @Reference TableWatcher watcher,
+      @Reference ChangeLogs changeLogs,
       @Reference SettingsSource settings) {
     this.guard = guard;
     this.backends = backends;
+    this.services = services;
+    this.budget = budget;
+    this.clock = clock;
     this.metadata = metadata;
     this.deploymentId = deploymentId;
     this.knownTimelines = knownTimelines;
     this.registry = registry;
     this.definitions = definitions;
     this.tables = tables;
-    this.control = control;
+    this.locator = locator;
+    this.registrations = registrations;
+    this.lifecycle = lifecycle;
+    this.transitions = transitions;
+    this.sizes = sizes;
+    this.watcher = watcher;
+    this.changeLogs = changeLogs;
     this.settings = settings;
   }
 
@@ -115,12 +146,12 @@ public final class FeatureHost {
 
   /** Finds a table in any status, as clients see it. */
   public Optional<TableInfo> find(TableRef ref, CallContext context) {
-    return new TableFinder(registry, tables, control.lifecycle()).find(ref, context);
+    return new TableFinder(registry, tables, locator, registrations, lifecycle).find(ref, context);
   }
 
   /** Reads a table from the instance that has its current copy, without using a cache. */
   public Optional<LocatedTable> locate(TableRegistration table) {
-    return tables.locator().locate(table, TableData.defaultDeadline());
+    return locator.locate(table, TableData.defaultDeadline());
   }
 
   /**
@@ -147,7 +178,7 @@ public final class FeatureHost {
    * @throws io.stillpoint.protocol.error.ServiceException RESOURCE_IN_USE if the name is taken
    */
   public void create(TableDefinition table, String instance) {
-    control.lifecycle().create(table, instance, TableData.defaultDeadline());
+    lifecycle.create(table, instance, TableData.defaultDeadline());
   }
 
   /** Returns whether any server is still creating, updating or deleting a table. */
@@ -162,7 +193,7 @@ public final class FeatureHost {
    *     located; nothing was changed
    */
   public LocatedTable alter(LocatedTable table, TableDefinition next, Deadline deadline) {
-    return tables.locator().alter(table, next, deadline);
+    return locator.alter(table, next, deadline);
   }
 
   /**
@@ -171,7 +202,7 @@ public final class FeatureHost {
    */
   public void announce(LocatedTable altered) {
     tables.update(altered.stored(), altered.instance());
-    control.transitions().watch(altered.instance(), altered.stored());
+    transitions.watch(altered.instance(), altered.stored());
   }
 
   /**
@@ -188,12 +219,12 @@ public final class FeatureHost {
 
   /** Starts deleting a table, without the checks of DeleteTable. Fails like {@link #alter}. */
   public void delete(LocatedTable table) {
-    control.lifecycle().delete(toInfo(table), clock().instant());
+    lifecycle.delete(toInfo(table), clock().instant());
   }
 
   /** Returns about how many items a table has, or 0 if that is unknown. */
   public long estimateItems(LocatedTable table) {
-    return items(control.sizes().of(toInfo(table)));
+    return items(sizes.of(toInfo(table)));
   }
 
   /** Like {@link #estimateItems}, but does not wait for a measurement. */
@@ -201,7 +232,7 @@ public final class FeatureHost {
     TableDefinition definition = table.definition();
     TableInfo info =
         new TableInfo(definition, definition.status(), table.revision(), table.instance());
-    return items(control.sizes().of(info, Deadline.after(Duration.ZERO)));
+    return items(sizes.of(info, Deadline.after(Duration.ZERO)));
   }
 
   private static long items(Optional<TableSizes.Sizes> sizes) {
@@ -210,7 +241,7 @@ public final class FeatureHost {
 
   /** Discards the cached sizes of a table that has been loaded. Does not block. */
   public void invalidateSizes(TableId table) {
-    control.sizes().invalidate(table);
+    sizes.invalidate(table);
   }
 
   private static TableInfo toInfo(LocatedTable table) {
@@ -223,23 +254,23 @@ public final class FeatureHost {
 
   /** Returns access to the entries of a table at the located revision. Does not block. */
   public TableData data(LocatedTable table) {
-    return new TableData(backends, table);
+    return new TableData(backends, budget, table);
   }
 
   // Jobs
 
   public EngineClock clock() {
-    return backends.clock();
+    return clock;
   }
 
   /** Returns the slots, memory and threads that all jobs of this server share. */
   public JobBudget budget() {
-    return backends.budget();
+    return budget;
   }
 
   /** Returns the means to run background work on tables while they are written to. */
   public TableWatcher watcher() {
-    return control.watcher();
+    return watcher;
   }
 
   /** Returns the metadata store, in which a feature keeps collections of its own. */
@@ -261,17 +292,17 @@ public final class FeatureHost {
    * Passes on the name of each instance that appears, changes or goes. The listener must not block.
    */
   public void addInstanceListener(Consumer<String> listener) {
-    backends.services().addListener(listener);
+    services.addListener(listener);
   }
 
   public void removeInstanceListener(Consumer<String> listener) {
-    backends.services().removeListener(listener);
+    services.removeListener(listener);
   }
 
   // The change log
 
   public ChangeLogs changeLogs() {
-    return control.changeLogs();
+    return changeLogs;
   }
 
   /**
@@ -279,14 +310,14 @@ public final class FeatureHost {
    * again.
    */
   public <T> T readStream(String account, StreamRef stream, Function<StreamReader, T> call) {
-    TableFinder finder = new TableFinder(registry, tables, control.lifecycle());
+    TableFinder finder = new TableFinder(registry, tables, locator, registrations, lifecycle);
     return new StreamOperations(
             registry,
             finder,
             changeLogs(),
-            control.lifecycle().deletedStreams(),
+            lifecycle.deletedStreams(),
             settings,
-            new Listings(backends.clock(), this::region))
+            new Listings(clock, this::region))
         .read(stream, CallContext.forBackground(account, TableData.defaultDeadline()), call);
   }
 

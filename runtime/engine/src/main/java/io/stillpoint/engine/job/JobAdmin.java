@@ -12,9 +12,10 @@ import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.engine.admin.Problem;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backend.RequestSuspensions;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Retry;
@@ -48,7 +49,8 @@ public final class JobAdmin implements Jobs, MetricSource {
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
   private static final Duration HOME_RESTART_TIMEOUT = Duration.ofMinutes(5);
 
-  private final BackendDirectory backends;
+  private final RequestSuspensions suspensions;
+  private final EngineClock clock;
   private final Metadata metadata;
   private final JobMonitor monitor;
 
@@ -106,10 +108,12 @@ public final class JobAdmin implements Jobs, MetricSource {
 
   @Activate
   public JobAdmin(
-      @Reference BackendDirectory backends,
+      @Reference RequestSuspensions suspensions,
+      @Reference EngineClock clock,
       @Reference Metadata metadata,
       @Reference JobMonitor monitor) {
-    this.backends = backends;
+    this.suspensions = suspensions;
+    this.clock = clock;
     this.metadata = metadata;
     this.monitor = monitor;
   }
@@ -134,7 +138,7 @@ public final class JobAdmin implements Jobs, MetricSource {
       byId.put(job.id(), job);
     }
     // Read second, so that a job which ends meanwhile is not missed.
-    Instant since = backends.clock().instant().minus(JobMonitor.HISTORY);
+    Instant since = clock.instant().minus(JobMonitor.HISTORY);
     monitor.store(kind.queue().name()).history().stream()
         .filter(ended -> !ended.endedBefore(since))
         .map(ended -> summarize(kind, ended))
@@ -210,7 +214,7 @@ public final class JobAdmin implements Jobs, MetricSource {
 
   /** Repeats a read that fails while the home instance's bundle or settings are being replaced. */
   private <T> T acrossHomeRestart(Supplier<T> read) {
-    BooleanSupplier restarting = () -> backends.suspensions().find(metadata.home()) != null;
+    BooleanSupplier restarting = () -> suspensions.find(metadata.home()) != null;
     AtomicBoolean wasRestarting = new AtomicBoolean();
     return Retry.on(AdminException.class, e -> wasRestarting.get() || restarting.getAsBoolean())
         .withBackoff(new Backoff(POLL_INTERVAL, POLL_INTERVAL))

@@ -3,9 +3,10 @@ package io.stillpoint.engine.job;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.engine.admin.JobAction;
-import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
@@ -50,7 +51,8 @@ public final class JobMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JobMonitor.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
-  private final BackendDirectory backends;
+  private final JobBudget budget;
+  private final EngineClock clock;
   private final Metadata metadata;
 
   /** Not a runner's executor, whose threads may be the ones that hang. */
@@ -69,20 +71,22 @@ public final class JobMonitor implements AutoCloseable {
   private record Observation(long advances, long since) {}
 
   @Activate
-  public JobMonitor(@Reference BackendDirectory backends, @Reference Metadata metadata) {
-    this.backends = backends;
+  public JobMonitor(
+      @Reference JobBudget budget, @Reference EngineClock clock, @Reference Metadata metadata) {
+    this.budget = budget;
+    this.clock = clock;
     this.metadata = metadata;
-    poller = new Scheduler(backends.clock(), "job-monitor", 1);
+    poller = new Scheduler(clock, "job-monitor", 1);
     poller.repeat(this::poll, POLL_INTERVAL, POLL_INTERVAL);
   }
 
   /** Creates a runner for a kind of job, whose jobs this monitor then observes. */
   public JobRunner newRunner(JobKind kind, Scheduler scheduler, Duration lease) {
-    return new JobRunner(backends, metadata, this, kind, scheduler, lease);
+    return new JobRunner(budget, clock, metadata, this, kind, scheduler, lease);
   }
 
   JobStore store(String queue) {
-    return new JobStore(metadata, backends.clock(), queue);
+    return new JobStore(metadata, clock, queue);
   }
 
   void register(JobKind kind) {
@@ -108,7 +112,7 @@ public final class JobMonitor implements AutoCloseable {
    */
   public <T> T runLocally(
       LocalJob.Subject subject, List<JobAction> actions, Function<LocalJob, T> operation) {
-    LocalJob job = new LocalJob(backends.clock(), subject, actions);
+    LocalJob job = new LocalJob(clock, subject, actions);
     localJobs.add(job);
     try {
       T result = operation.apply(job);
@@ -178,8 +182,7 @@ public final class JobMonitor implements AutoCloseable {
 
   private JobReport observe(Job job) {
     JobProgress stored = JobProgress.of(job);
-    return stored.report(
-        job, backends.clock().instant(), idleTime(job, stored.counts().advances()));
+    return stored.report(job, clock.instant(), idleTime(job, stored.counts().advances()));
   }
 
   private Duration idleTime(Job job, long advances) {
@@ -187,7 +190,7 @@ public final class JobMonitor implements AutoCloseable {
     if (job.generation() == 0 || job.state() == Job.State.DONE) {
       return Duration.ZERO;
     }
-    long now = backends.clock().nanoTime();
+    long now = clock.nanoTime();
     Observation seen =
         observationsOf(job.queue())
             .merge(

@@ -9,7 +9,7 @@ import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.api.coordination.JobQueue.Claim;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.time.Countdown;
@@ -66,7 +66,8 @@ public final class JobRunner implements AutoCloseable {
   /** A server's leases grow by their basic length for each so many jobs that it holds. */
   static final int JOBS_PER_LEASE_LENGTH = 250;
 
-  private final BackendDirectory backends;
+  private final JobBudget budget;
+  private final EngineClock clock;
   private final Metadata metadata;
   private final JobMonitor monitor;
   private final JobKind kind;
@@ -96,13 +97,15 @@ public final class JobRunner implements AutoCloseable {
    *     longest step
    */
   JobRunner(
-      BackendDirectory backends,
+      JobBudget budget,
+      EngineClock clock,
       Metadata metadata,
       JobMonitor monitor,
       JobKind kind,
       Scheduler scheduler,
       Duration lease) {
-    this.backends = backends;
+    this.budget = budget;
+    this.clock = clock;
     this.metadata = metadata;
     this.monitor = monitor;
     this.kind = kind;
@@ -300,7 +303,7 @@ public final class JobRunner implements AutoCloseable {
 
   /** Returns how long a job yields to requests after a step. Its lease outlasts that. */
   Duration restAfter(Duration work, JobHandler handler) {
-    Duration rest = backends.budget().restAfter(work, handler.yieldsTo());
+    Duration rest = budget.restAfter(work, handler.yieldsTo());
     return Collections.min(List.of(rest, baseLease.dividedBy(10)));
   }
 
@@ -358,7 +361,7 @@ public final class JobRunner implements AutoCloseable {
   }
 
   EngineClock clock() {
-    return backends.clock();
+    return clock;
   }
 
   /**

@@ -8,7 +8,6 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.WriteNotices;
 import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -32,6 +31,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +45,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>No method blocks. Thread-safe.
  */
+@Component(service = TableWatcher.class)
 public final class TableWatcher implements AutoCloseable {
   /** The time between the surveys of an instance. */
   public static final Duration INTERVAL = Duration.ofSeconds(4);
@@ -66,16 +70,18 @@ public final class TableWatcher implements AutoCloseable {
   private final List<TablePoller<?>> pollers = new CopyOnWriteArrayList<>();
 
   /** Starts watching. */
+  @Activate
   public TableWatcher(
-      BackendDirectory backends,
-      KnownTimelines knownTimelines,
-      DefinitionCache definitions,
-      TableDirectory tables) {
+      @Reference BackendDirectory backends,
+      @Reference EngineClock clock,
+      @Reference KnownTimelines knownTimelines,
+      @Reference DefinitionCache definitions,
+      @Reference WriteNotices notices) {
     this.backends = backends;
     this.knownTimelines = knownTimelines;
     this.definitions = definitions;
-    notices = tables.notices();
-    clock = backends.clock();
+    this.notices = notices;
+    this.clock = clock;
     surveys = new InstanceScheduler(clock, "survey");
     timer = new Scheduler(clock, "survey", 1);
     timer.repeat(this::survey, INTERVAL, INTERVAL);
@@ -120,6 +126,7 @@ public final class TableWatcher implements AutoCloseable {
     return copy.serves() || copy.isSealed();
   }
 
+  @Deactivate
   @Override
   public void close() {
     notices.removeListener(onWrite);

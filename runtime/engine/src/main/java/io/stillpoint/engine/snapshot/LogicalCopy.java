@@ -9,6 +9,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -41,6 +42,7 @@ public final class LogicalCopy extends PagedSnapshot {
   private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(10), Duration.ofMillis(500));
 
   private final BackendDirectory backends;
+  private final JobBudget budget;
   private final LocatedTable opened;
   private final AtomicReference<String> endReason = new AtomicReference<>();
 
@@ -49,7 +51,7 @@ public final class LogicalCopy extends PagedSnapshot {
    *
    * @throws TableInUseException if the table does not serve requests
    */
-  public LogicalCopy(BackendDirectory backends, LocatedTable table) {
+  public LogicalCopy(BackendDirectory backends, JobBudget budget, LocatedTable table) {
     super(
         table.stored(),
         /* keyOrdered= */ false,
@@ -59,6 +61,7 @@ public final class LogicalCopy extends PagedSnapshot {
           "Table " + table.stored().name() + " is being created or deleted.");
     }
     this.backends = backends;
+    this.budget = budget;
     this.opened = table;
   }
 
@@ -105,7 +108,7 @@ public final class LogicalCopy extends PagedSnapshot {
     }
 
     private Page readPage() {
-      var page = new TableData(backends, current).sizedPage(space, from, PAGE_ENTRIES);
+      var page = new TableData(backends, budget, current).sizedPage(space, from, PAGE_ENTRIES);
       if (page.more()) {
         from = page.entries().get(page.entries().size() - 1).key().next();
       }

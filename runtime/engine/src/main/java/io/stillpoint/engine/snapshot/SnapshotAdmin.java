@@ -25,6 +25,7 @@ import io.stillpoint.engine.backend.Throttle;
 import io.stillpoint.engine.job.JobHandler.Work;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.LocalJob;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import java.io.IOException;
@@ -53,6 +54,8 @@ public final class SnapshotAdmin implements Snapshots {
   private static final long SHUTDOWN_TIMEOUT_SECONDS = 2;
 
   private final BackendDirectory backends;
+  private final JobBudget budget;
+  private final EngineClock clock;
   private final SnapshotDirectory directory;
   private final SnapshotSource source;
   private final JobMonitor jobs;
@@ -64,11 +67,15 @@ public final class SnapshotAdmin implements Snapshots {
   @Activate
   public SnapshotAdmin(
       @Reference BackendDirectory backends,
+      @Reference JobBudget budget,
+      @Reference EngineClock clock,
       @Reference SnapshotSource source,
       @Reference SnapshotDirectory directory,
       @Reference JobMonitor jobs) {
     this.jobs = jobs;
     this.backends = backends;
+    this.budget = budget;
+    this.clock = clock;
     this.source = source;
     this.directory = directory;
   }
@@ -172,10 +179,7 @@ public final class SnapshotAdmin implements Snapshots {
       return summary(
           snapshot,
           new ItemExport(
-                  snapshot,
-                  file,
-                  new Throttle(backends.clock()).limitTo(request.itemsPerSecond()),
-                  onProgress)
+                  snapshot, file, new Throttle(clock).limitTo(request.itemsPerSecond()), onProgress)
               .run());
     } catch (TableNotFoundException e) {
       throw AdminException.tableNotFound(request.account(), table);
@@ -217,8 +221,7 @@ public final class SnapshotAdmin implements Snapshots {
   }
 
   private long runCopy(String instance, Path file, LongConsumer progress) {
-    try (JobBudget.Claim claim =
-        backends.budget().claim(Category.LONG_READ, () -> "online copy to " + file)) {
+    try (JobBudget.Claim claim = budget.claim(Category.LONG_READ, () -> "online copy to " + file)) {
       OnlineCopy copy = directory.copies(instance);
       claim.acquireNow(instance);
       return copy.copyTo(file, progress);

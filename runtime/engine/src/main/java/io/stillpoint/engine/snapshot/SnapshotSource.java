@@ -20,6 +20,7 @@ import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.protocol.error.ServiceException;
@@ -49,6 +50,8 @@ public final class SnapshotSource {
   private static final int MAX_OPEN_ATTEMPTS = 20;
 
   private final BackendDirectory backends;
+  private final JobBudget budget;
+  private final EngineClock clock;
   private final NameRegistry registry;
   private final SnapshotDirectory directory;
   private final TableLocator locator;
@@ -67,10 +70,14 @@ public final class SnapshotSource {
   @Activate
   public SnapshotSource(
       @Reference BackendDirectory backends,
+      @Reference JobBudget budget,
+      @Reference EngineClock clock,
       @Reference Metadata metadata,
       @Reference NameRegistry registry,
       @Reference SnapshotDirectory directory) {
     this.backends = backends;
+    this.budget = budget;
+    this.clock = clock;
     this.registry = registry;
     this.directory = directory;
     locator = new TableLocator(backends, metadata, registry);
@@ -122,8 +129,7 @@ public final class SnapshotSource {
    *     the incomplete copy of a migration
    */
   public OpenSnapshot open(String account, String table, String purpose, boolean anyOrder) {
-    try (JobBudget.Claim slot =
-        backends.budget().claim(Category.LONG_READ, () -> "snapshot of " + table)) {
+    try (JobBudget.Claim slot = budget.claim(Category.LONG_READ, () -> "snapshot of " + table)) {
       return open(account, table, purpose, anyOrder, slot);
     }
   }
@@ -206,7 +212,11 @@ public final class SnapshotSource {
   public OpenSnapshot openLogical(String account, String name, String purpose) {
     LocatedTable table = servingCopy(registration(account, name));
     return track(
-        null, new LogicalCopy(backends, table), table.instance(), "logical " + purpose, true);
+        null,
+        new LogicalCopy(backends, budget, table),
+        table.instance(),
+        "logical " + purpose,
+        true);
   }
 
   private OpenSnapshot track(
@@ -222,8 +232,7 @@ public final class SnapshotSource {
     }
     long id = ids.incrementAndGet();
     OpenSnapshot snapshot =
-        new OpenSnapshot(
-            engine, opened, anyOrder, backends.clock().instant(), () -> open.remove(id));
+        new OpenSnapshot(engine, opened, anyOrder, clock.instant(), () -> open.remove(id));
     open.put(
         id,
         new Listed(

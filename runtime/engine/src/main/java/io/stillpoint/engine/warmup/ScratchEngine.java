@@ -5,13 +5,19 @@ import io.stillpoint.engine.EngineAssembly;
 import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.audit.RequestAuditor;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BackendServices;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backend.RequestSuspensions;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.EngineSettings.AuditData;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.RegistryCache;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableLocator;
+import io.stillpoint.engine.catalog.WriteNotices;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.dynamodb.auth.TemporaryKey;
 import io.stillpoint.engine.dynamodb.authorization.Authorizer;
@@ -48,7 +54,11 @@ final class ScratchEngine implements WarmUp {
 
   private final List<Lease<StorageEngine>> leases;
   private final BooleanSupplier mayContinue;
-  private final BackendDirectory backends;
+
+  private final BackendServices services;
+
+  private final JobBudget budget;
+
   private final TemporaryKey key;
   private final EngineAssembly engine;
   private final List<Script> scripts;
@@ -68,9 +78,15 @@ final class ScratchEngine implements WarmUp {
       BooleanSupplier mayContinue) {
     this.leases = List.copyOf(leases);
     this.mayContinue = mayContinue;
-    backends = new BackendDirectory(true, clock);
-    leases.forEach(backends.services()::borrowStorage);
-    TableDirectory routes = TableDirectory.of(backends, metadata, registry, ROUTE_AGE);
+    services = new BackendServices(true);
+    leases.forEach(services::borrowStorage);
+    RequestSuspensions suspensions = new RequestSuspensions(services);
+    BackendDirectory backends = new BackendDirectory(services, suspensions);
+    budget = new JobBudget(backends, services, clock);
+    TableLocator locator = new TableLocator(backends, metadata, registry);
+    RegistryCache registrations = new RegistryCache(backends, clock, metadata, registry, locator);
+    TableDirectory routes =
+        new TableDirectory(backends, clock, metadata, registry, locator, registrations, ROUTE_AGE);
     tables.forEach(table -> routes.cache(table, routes.newRouteExpiry()));
     scripts =
         tables.stream().flatMap(table -> WarmUpScripts.of(table.definition()).stream()).toList();
@@ -95,7 +111,10 @@ final class ScratchEngine implements WarmUp {
             slowLog,
             new CapacityMeter(unlimited, usage),
             backends,
+            suspensions,
+            budget,
             routes,
+            new WriteNotices(clock),
             metadata::home,
             Map.of(),
             EngineService.TIMEOUT,
@@ -127,7 +146,8 @@ final class ScratchEngine implements WarmUp {
   @Override
   public void close() {
     engine.close();
-    backends.close();
+    budget.close();
+    services.close();
     leases.forEach(Lease::close);
   }
 }

@@ -4,14 +4,17 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BackendServices;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backend.RequestSuspensions;
 import io.stillpoint.engine.backend.probe.ProbeTables;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.request.WarmUp;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.SystemTables;
@@ -42,6 +45,9 @@ public final class WarmUpService implements WarmUp.Source {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final BackendDirectory backends;
+  private final BackendServices services;
+  private final RequestSuspensions suspensions;
+  private final EngineClock clock;
   private final Metadata metadata;
   private final NameRegistry registry;
   private final TableOperations operations;
@@ -50,11 +56,17 @@ public final class WarmUpService implements WarmUp.Source {
   @Activate
   public WarmUpService(
       @Reference BackendDirectory backends,
+      @Reference BackendServices services,
+      @Reference RequestSuspensions suspensions,
+      @Reference EngineClock clock,
       @Reference Metadata metadata,
       @Reference NameRegistry registry,
       @Reference TableOperations operations,
       @Reference PeerCoverage peers) {
     this.backends = backends;
+    this.services = services;
+    this.suspensions = suspensions;
+    this.clock = clock;
     this.metadata = metadata;
     this.registry = registry;
     this.operations = operations;
@@ -74,8 +86,7 @@ public final class WarmUpService implements WarmUp.Source {
       try {
         Lease<StorageEngine> lease = backends.lease(instance);
         leases.add(lease);
-        StoredTable scratch =
-            ProbeTables.openScratch(lease.unguarded(), backends.clock().instant(), deadline);
+        StoredTable scratch = ProbeTables.openScratch(lease.unguarded(), clock.instant(), deadline);
         tables.addAll(plainAndIndexed(instance, scratch));
       } catch (RuntimeException e) {
         // No guard has translated the backend's exceptions.
@@ -87,8 +98,7 @@ public final class WarmUpService implements WarmUp.Source {
       return Optional.empty();
     }
     return Optional.of(
-        new ScratchEngine(
-            backends.clock(), metadata, registry, leases, tables, () -> mayRun(generations)));
+        new ScratchEngine(clock, metadata, registry, leases, tables, () -> mayRun(generations)));
   }
 
   /** Returns the generation of the service of each shared instance that accepts requests. */
@@ -96,8 +106,8 @@ public final class WarmUpService implements WarmUp.Source {
     return backends.instances().stream()
         .filter(InstanceState::isServing)
         .map(InstanceState::name)
-        .filter(name -> backends.isShared(name) && backends.suspensions().find(name) == null)
-        .collect(Collectors.toMap(name -> name, backends.services()::generation));
+        .filter(name -> backends.isShared(name) && suspensions.find(name) == null)
+        .collect(Collectors.toMap(name -> name, services::generation));
   }
 
   /** The warm-up's leases must not delay an update, nor outlast a refusal of the database. */

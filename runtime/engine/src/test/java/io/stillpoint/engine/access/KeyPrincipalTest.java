@@ -35,7 +35,7 @@ class KeyPrincipalTest extends RoleFixture {
 
   @BeforeEach
   void createKey() {
-    keys = new AccessKeyAdmin(first.ring(), first.store(), null, engine.backends);
+    keys = new AccessKeyAdmin(first.ring(), first.store(), null, engine.backends.clock());
     id =
         keys.create(
                 new NewKey(

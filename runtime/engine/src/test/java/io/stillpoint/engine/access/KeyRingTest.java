@@ -117,7 +117,7 @@ class KeyRingTest {
     return new SignatureAuthenticator(
         ring,
         roles,
-        new Sessions(ring, roles, ring.records(), settings, engine.backends),
+        new Sessions(ring, roles, ring.records(), settings, engine.backends.clock()),
         engine.deployment.knownTimelines);
   }
 

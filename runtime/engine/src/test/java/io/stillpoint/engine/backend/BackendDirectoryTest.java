@@ -12,6 +12,7 @@ import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.engine.testing.TestDirectory;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.server.metadata.GenericStore;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("RT-1")
 @Tag("ci")
 class BackendDirectoryTest {
-  private final BackendDirectory directory = new BackendDirectory(true);
+  private final TestDirectory directory = new TestDirectory(true);
 
   /** A stub storage service that records {@code abort}. */
   private static final class Storage {
@@ -201,7 +202,7 @@ class BackendDirectoryTest {
 
   @Test
   void servesOnlyAdmittedInstances() {
-    BackendDirectory strict = new BackendDirectory();
+    TestDirectory strict = new TestDirectory(false);
     List<String> notified = new ArrayList<>();
     strict.services().addListener(notified::add);
     Storage storage = new Storage();

@@ -22,7 +22,7 @@ class PlacementMetricsTest {
         TestEngine engine = TestEngine.on(home)) {
       engine.backends.services().addStorage(a.storage(), properties("a", hostsOfA));
       engine.backends.services().addStorage(b.storage(), properties("b", hostsOfB));
-      var source = new PlacementMetrics(engine.backends, engine.deployment.metadata, engine.tables);
+      var source = engine.deployment.get(PlacementMetrics.class);
 
       assertEquals(
           paired ? List.of(Map.of("backend_instance", "b", "with", "a")) : List.of(),

@@ -89,10 +89,12 @@ class TableSizesTest {
       TableSizes sizes =
           new TableSizes(
               engine.backends,
+              engine.backends.clock(),
               task -> {
                 measurements.incrementAndGet();
                 task.run();
-              });
+              },
+              Duration.ofSeconds(30));
       onMeasure.set(() -> engine.clock.advance(Duration.ofSeconds(1)));
       sizes.of(table);
       engine.clock.advance(Duration.ofSeconds(30));
@@ -122,7 +124,8 @@ class TableSizesTest {
       TableInfo table =
           new TableInfo(
               atlas.definition(), atlas.definition().status(), atlas.revision(), atlas.instance());
-      TableSizes sizes = new TableSizes(engine.backends, Runnable::run, Duration.ZERO);
+      TableSizes sizes =
+          new TableSizes(engine.backends, engine.backends.clock(), Runnable::run, Duration.ZERO);
       assertEquals(Optional.empty(), sizes.of(table));
       assertEquals(Optional.empty(), sizes.of(table));
       assertEquals(1, attempts.get(), "the second lookup does not query the database");

@@ -1,19 +1,45 @@
 package io.stillpoint.engine.deployment;
 
-import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.backend.BackendVersions;
-import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.CatalogContents;
 import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.PlacementRules;
+import io.stillpoint.engine.catalog.TableSizes;
+import io.stillpoint.engine.changelog.ChangeLogs;
+import io.stillpoint.engine.dynamodb.auth.Authenticator;
+import io.stillpoint.engine.job.TableWatcher;
+import io.stillpoint.engine.table.backfill.BackfillJobs;
+import io.stillpoint.engine.table.lifecycle.ControlPlane;
+import io.stillpoint.engine.table.lifecycle.TableLifecycle;
+import io.stillpoint.engine.table.lifecycle.TransitionScheduler;
 import io.stillpoint.engine.table.recovery.Inventory;
+import io.stillpoint.engine.table.recovery.RestoreMonitor;
+import io.stillpoint.engine.table.recovery.TimelineMonitor;
+import io.stillpoint.engine.table.ttl.ExpiryService;
+import io.stillpoint.engine.testing.Components;
+import io.stillpoint.engine.testing.TestDirectory;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Supplier;
 
-/** Wires one server's components of the deployment and catalog layers, as Felix does. */
-public final class TestDeployment {
+/** Wires one server's components, and names those of the deployment and catalog layers. */
+public final class TestDeployment extends Components {
+  private static final List<Class<? extends AutoCloseable>> BACKGROUND =
+      List.of(
+          ControlPlane.class,
+          TransitionScheduler.class,
+          TableLifecycle.class,
+          BackfillJobs.class,
+          TableSizes.class,
+          ExpiryService.class,
+          ChangeLogs.class,
+          TableWatcher.class,
+          RestoreMonitor.class,
+          TimelineMonitor.class);
+
   public final LocalState state;
   public final KnownDatabases databases;
   public final DeploymentId id;
@@ -34,37 +60,56 @@ public final class TestDeployment {
   final VersionGate gate;
   volatile BackendVersions versions = BackendVersions.NONE;
 
-  private TestDeployment(BackendDirectory backends, HomeName homeName, Path path) {
-    ServerFolder folder = path == null ? ServerFolder.none() : ServerFolder.at(path);
-    state = new LocalState(folder);
-    databases = new KnownDatabases(state);
-    homeLocator = new HomeLocator(backends, homeName, databases, folder);
-    metadata = new Metadata(backends, homeName, homeLocator);
-    servers = new ServerRegistry(backends, metadata, folder, state, databases);
-    id = new DeploymentId(backends, metadata, databases);
-    registry = new NameRegistry(metadata, databases);
-    contents = new CatalogContents(metadata, registry);
-    guard = new OwnershipGuard(backends, homeName, state, databases);
-    timelines = new Timelines(backends, metadata, servers, contents, folder, state, guard);
-    knownTimelines = new KnownTimelines(backends, timelines);
-    probes = new InstanceProbes(backends, new SnapshotDirectory(backends), metadata);
-    gate = new VersionGate(backends, instance -> versions.fingerprint(instance), probes, state);
-    verifier =
-        new InstanceVerifier(
-            backends, metadata, databases, homeLocator, timelines, contents, guard, gate);
-    identityFindings = new IdentityFindings(backends, homeName, state, databases, homeLocator);
-    definitions = new DefinitionCache();
-    placementRules = new PlacementRules(backends, metadata, servers, timelines);
-    inventory = new Inventory(backends, metadata, registry, definitions);
+  private TestDeployment(TestDirectory backends, HomeName homeName, Path path) {
+    super(backends);
+    put(HomeName.class, homeName);
+    put(ServerFolder.class, path == null ? ServerFolder.none() : ServerFolder.at(path));
+    put(BackendVersions.class, instance -> versions.fingerprint(instance));
+    contents = put(InstanceContents.class, get(CatalogContents.class));
+    state = get(LocalState.class);
+    databases = get(KnownDatabases.class);
+    id = get(DeploymentId.class);
+    identityFindings = get(IdentityFindings.class);
+    homeLocator = get(HomeLocator.class);
+    metadata = get(Metadata.class);
+    servers = get(ServerRegistry.class);
+    registry = get(NameRegistry.class);
+    timelines = get(Timelines.class);
+    guard = get(OwnershipGuard.class);
+    knownTimelines = get(KnownTimelines.class);
+    verifier = get(InstanceVerifier.class);
+    definitions = get(DefinitionCache.class);
+    placementRules = get(PlacementRules.class);
+    inventory = get(Inventory.class);
+    probes = get(InstanceProbes.class);
+    gate = get(VersionGate.class);
+  }
+
+  /** Starts the background work on tables. */
+  public ControlPlane startBackgroundWork() {
+    BACKGROUND.forEach(this::get);
+    return get(ControlPlane.class);
+  }
+
+  /** Stops the background work on tables, while requests are still served. */
+  public void stopBackgroundWork() {
+    BACKGROUND.forEach(type -> close(get(type)));
+  }
+
+  /** Starts the request path, without authentication. */
+  public EngineService startEngine(SettingsSource settings) {
+    put(SettingsSource.class, settings);
+    put(Authenticator.class, Authenticator.NONE);
+    return get(EngineService.class);
   }
 
   /** Wires a server that has no data folder. */
-  public static TestDeployment on(BackendDirectory backends, Supplier<String> home) {
+  public static TestDeployment on(TestDirectory backends, Supplier<String> home) {
     return new TestDeployment(backends, new HomeName(home, moved -> {}), null);
   }
 
   /** Wires a server that follows a move of the metadata store. */
-  public static TestDeployment on(BackendDirectory backends, SettingsSource settings, Path folder) {
+  public static TestDeployment on(TestDirectory backends, SettingsSource settings, Path folder) {
     return new TestDeployment(backends, new HomeName(settings), folder);
   }
 }

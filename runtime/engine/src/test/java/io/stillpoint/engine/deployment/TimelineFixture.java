@@ -8,17 +8,14 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.timeline.History;
-import io.stillpoint.engine.job.JobAdmin;
 import io.stillpoint.engine.job.JobMonitor;
-import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
+import io.stillpoint.engine.testing.TestDirectory;
 import io.stillpoint.engine.testing.Waits;
 import io.stillpoint.protocol.error.ServiceException;
 import java.io.IOException;
@@ -68,13 +65,12 @@ abstract class TimelineFixture {
   }
 
   final class Server implements AutoCloseable {
-    final BackendDirectory backends = new BackendDirectory(false, clock);
+    final TestDirectory backends = new TestDirectory(false, clock);
     final Address homeAt;
     final TestDeployment deployment;
     final NameRegistry registry;
     final InstanceFindings recovery;
     final JobMonitor jobs;
-    final ControlPlane control;
 
     Server(String dataFolder, Address homeAt, Address extraAt, UpdateMode extraMode) {
       this.homeAt = homeAt;
@@ -83,30 +79,10 @@ abstract class TimelineFixture {
           TestDeployment.on(
               backends, new SettingsSource(Map.of("home", HOME)), folder.resolve(dataFolder));
       registry = deployment.registry;
-      TableDirectory tables =
-          TableDirectory.of(backends, deployment.metadata, registry, Duration.ofSeconds(5));
-      jobs = new JobMonitor(backends, deployment.metadata);
-      control =
-          new ControlPlane(
-              backends,
-              deployment.metadata,
-              deployment.verifier,
-              deployment.servers,
-              deployment.timelines,
-              deployment.knownTimelines,
-              registry,
-              deployment.definitions,
-              deployment.placementRules,
-              deployment.inventory,
-              tables,
-              jobs);
-      recovery =
-          new InstanceFindings(
-              backends,
-              deployment.metadata,
-              deployment.guard,
-              deployment.timelines,
-              new JobAdmin(backends, deployment.metadata, jobs));
+
+      jobs = deployment.get(JobMonitor.class);
+      deployment.startBackgroundWork();
+      recovery = deployment.get(InstanceFindings.class);
       TestBackend homeView = TestBackend.forwardingTo(() -> homeAt.database);
       Map<String, Object> homeProperties = properties(HOME, homeAt, UpdateMode.OVERLAPPING);
       backends.services().addCoordination(shared(homeView.coordination(), homeAt), homeProperties);
@@ -144,8 +120,7 @@ abstract class TimelineFixture {
 
     @Override
     public void close() {
-      control.close();
-      jobs.close();
+      deployment.close();
       backends.close();
       running.remove(this);
     }

@@ -15,12 +15,12 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.admin.CompatibilityResult;
 import io.stillpoint.engine.admin.Finding;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.probe.Defect;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.deployment.timeline.StampEntry;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.engine.testing.TestDirectory;
 import io.stillpoint.engine.testing.Waits;
 import io.stillpoint.format.table.SystemTables;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ class VersionGateTest {
 
   @TempDir Path folder;
   private TestBackend good;
-  private BackendDirectory backends;
+  private TestDirectory backends;
   private TestDeployment server;
 
   @BeforeEach
@@ -178,7 +178,8 @@ class VersionGateTest {
     assertEquals(List.of(), server.identityFindings.findings());
 
     Finding finding =
-        new VersionFindings(backends, server.versions, server.gate, server.probes)
+        new VersionFindings(
+                backends, backends.admission(), server.versions, server.gate, server.probes)
             .findings()
             .get(0);
     CompletableFuture<Void> remedy = CompletableFuture.runAsync(finding.remedies().get(0).action());
@@ -198,7 +199,8 @@ class VersionGateTest {
   }
 
   private InstanceChecker checker() {
-    return new InstanceChecker(backends, server.databases, server.probes, server.gate);
+    return new InstanceChecker(
+        backends, backends.clock(), server.databases, server.probes, server.gate);
   }
 
   private void restart(String version, TestBackend backend) {
@@ -208,7 +210,7 @@ class VersionGateTest {
   }
 
   private void register(String version, TestBackend backend) {
-    backends = new BackendDirectory();
+    backends = new TestDirectory(false);
     server =
         TestDeployment.on(
             backends, new SettingsSource(Map.of("home", HOME)), folder.resolve("data"));

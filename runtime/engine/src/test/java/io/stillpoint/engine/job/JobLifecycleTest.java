@@ -115,7 +115,11 @@ class JobLifecycleTest {
   }
 
   private JobSummary summary() {
-    return new JobAdmin(engine.backends, engine.deployment.metadata, engine.jobs)
+    return new JobAdmin(
+            engine.backends.suspensions(),
+            engine.backends.clock(),
+            engine.deployment.metadata,
+            engine.jobs)
         .await(ID, job -> false);
   }
 

@@ -11,12 +11,12 @@ import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.JobState.Stage;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Bulkhead;
 import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
+import io.stillpoint.engine.testing.TestDirectory;
 import io.stillpoint.engine.time.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -43,12 +43,12 @@ class JobRunnerTest {
 
   private final TestBackend backend = TestBackend.inMemory();
   private final TestClock clock = new TestClock();
-  private final BackendDirectory backends = directory();
+  private final TestDirectory backends = directory();
   private final List<Scheduler> schedulers = new ArrayList<>();
 
   /** Creates one server's view of the shared backend. */
-  private BackendDirectory directory() {
-    BackendDirectory directory = new BackendDirectory(true, clock);
+  private TestDirectory directory() {
+    TestDirectory directory = new TestDirectory(true, clock);
     directory.services().addStorage(backend.storage(), properties("SERVING"));
     directory.services().addCoordination(backend.coordination(), properties("SERVING"));
     return directory;
@@ -96,7 +96,7 @@ class JobRunnerTest {
     return runner(backends, lease, step);
   }
 
-  private JobRunner runner(BackendDirectory directory, Duration lease, IntConsumer step) {
+  private JobRunner runner(TestDirectory directory, Duration lease, IntConsumer step) {
     return runnerOf(
         directory,
         lease,
@@ -108,7 +108,7 @@ class JobRunnerTest {
   }
 
   private JobRunner runnerOf(
-      BackendDirectory directory, Duration lease, Function<Job, JobHandler> handlers) {
+      TestDirectory directory, Duration lease, Function<Job, JobHandler> handlers) {
     Scheduler scheduler = new Scheduler(clock, "counting", 2);
     schedulers.add(scheduler);
     JobKind kind =
@@ -138,7 +138,7 @@ class JobRunnerTest {
           }
         };
     TestDeployment deployment = TestDeployment.on(directory, () -> "local");
-    JobMonitor monitor = new JobMonitor(backends, deployment.metadata);
+    JobMonitor monitor = new JobMonitor(backends.budget(), backends.clock(), deployment.metadata);
     // These tests read the queue themselves, so the monitor need not poll.
     monitor.close();
     return monitor.newRunner(kind, scheduler, lease);

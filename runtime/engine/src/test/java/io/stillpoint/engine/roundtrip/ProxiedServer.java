@@ -7,10 +7,8 @@ import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.cassandra.CassandraInstance;
 import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.backend.settings.SettingsSource;
-import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.dynamodb.dispatch.Server;
-import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.silence.Eventually;
 import io.stillpoint.engine.silence.TestDatabase;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
@@ -44,16 +42,7 @@ final class ProxiedServer implements AutoCloseable {
             .connector()
             .apply(proxy.port(), (status, reason) -> connected = status == InstanceStatus.SERVING);
     SettingsSource settings = new SettingsSource(Map.of());
-    service =
-        new EngineService(
-            engine.deployment.metadata,
-            Authenticator.NONE,
-            engine.backends,
-            engine.tables,
-            engine.registry,
-            engine.operations,
-            new AccountOperations(settings),
-            settings);
+    service = engine.deployment.startEngine(settings);
     client = new Client(service);
   }
 
@@ -70,7 +59,7 @@ final class ProxiedServer implements AutoCloseable {
     }
     engine.backends.services().addStorage(instance.storage(), properties);
     SampleRequests.createTables(client);
-    engine.control.close();
+    engine.deployment.stopBackgroundWork();
   }
 
   /** Counts the round trips of a request on a warm server. Returns empty if it did not succeed. */

@@ -25,7 +25,6 @@ import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.SnapshotSummary;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -35,6 +34,7 @@ import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.job.JobAdmin;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.engine.testing.TestDirectory;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
@@ -92,15 +92,24 @@ class SnapshotAdminTest {
           BackendProperties.CONTRACT_VERSION);
 
   @TempDir Path folder;
-  private final BackendDirectory backends = new BackendDirectory(true);
+  private final TestDirectory backends = new TestDirectory(true);
   private final TestDeployment deployment = TestDeployment.on(backends, () -> "local");
   private final NameRegistry registry = deployment.registry;
-  private final SnapshotDirectory directory = new SnapshotDirectory(backends);
-  private final JobMonitor jobs = new JobMonitor(backends, deployment.metadata);
+  private final SnapshotDirectory directory = new SnapshotDirectory(backends, backends.services());
+  private final JobMonitor jobs =
+      new JobMonitor(backends.budget(), backends.clock(), deployment.metadata);
   private final SnapshotAdmin snapshots =
       new SnapshotAdmin(
           backends,
-          new SnapshotSource(backends, deployment.metadata, registry, directory),
+          backends.budget(),
+          backends.clock(),
+          new SnapshotSource(
+              backends,
+              backends.budget(),
+              backends.clock(),
+              deployment.metadata,
+              registry,
+              directory),
           directory,
           jobs);
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -220,7 +229,8 @@ class SnapshotAdminTest {
   void logicalCopySurvivesAlterButNotDelete() {
     table("Numbers", 5000);
     StoredTable table = backend.tables().get(0);
-    try (EntryCursor items = new LogicalCopy(backends, LocatedTable.of("local", table)).items()) {
+    try (EntryCursor items =
+        new LogicalCopy(backends, backends.budget(), LocatedTable.of("local", table)).items()) {
       Set<Entry> seen = new HashSet<>(Set.of(items.next()));
       backend
           .storage()
@@ -383,7 +393,7 @@ class SnapshotAdminTest {
   @Test
   void listsExportAsJobThatCanBeCanceled() throws Exception {
     table("Numbers", 3000);
-    Jobs admin = new JobAdmin(backends, deployment.metadata, jobs);
+    Jobs admin = new JobAdmin(backends.suspensions(), backends.clock(), deployment.metadata, jobs);
     assertThrows(
         AdminException.class,
         () ->
@@ -521,6 +531,10 @@ class SnapshotAdminTest {
     snapshots.close(awaitListed().id());
     assertInstanceOf(AdminException.Canceled.class, awaitFailure(export));
     assertEquals(
-        Stage.CANCELED, new JobAdmin(backends, deployment.metadata, jobs).list().get(0).stage());
+        Stage.CANCELED,
+        new JobAdmin(backends.suspensions(), backends.clock(), deployment.metadata, jobs)
+            .list()
+            .get(0)
+            .stage());
   }
 }

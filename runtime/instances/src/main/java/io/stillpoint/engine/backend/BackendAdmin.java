@@ -30,6 +30,7 @@ public final class BackendAdmin implements Backends {
   private static final Logger LOG = LoggerFactory.getLogger(BackendAdmin.class);
 
   private final BackendDirectory directory;
+  private final JobBudget budget;
   private final SettingsSource settings;
   private final LongFunction<String> bundleNames;
 
@@ -37,13 +38,18 @@ public final class BackendAdmin implements Backends {
   public BackendAdmin(
       BundleContext context,
       @Reference BackendDirectory directory,
+      @Reference JobBudget budget,
       @Reference SettingsSource settings) {
-    this(directory, settings, id -> name(context.getBundle(id)));
+    this(directory, budget, settings, id -> name(context.getBundle(id)));
   }
 
   BackendAdmin(
-      BackendDirectory directory, SettingsSource settings, LongFunction<String> bundleNames) {
+      BackendDirectory directory,
+      JobBudget budget,
+      SettingsSource settings,
+      LongFunction<String> bundleNames) {
     this.directory = directory;
+    this.budget = budget;
     this.settings = settings;
     this.bundleNames = bundleNames;
   }
@@ -86,7 +92,7 @@ public final class BackendAdmin implements Backends {
     } catch (ServiceException | StorageException e) {
       LOG.debug("Cannot read the limits of '{}'", instance, e);
     }
-    List<String> holders = directory.budget().holders(instance);
+    List<String> holders = budget.holders(instance);
     int freeSlots = Math.max(0, properties.slots() - holders.size());
     return new BackendDetails(
         summary(state),
@@ -103,7 +109,7 @@ public final class BackendAdmin implements Backends {
         properties.slots(),
         limits == null ? OptionalLong.empty() : OptionalLong.of(freeSlots),
         holders,
-        directory.budget().waiters(instance),
+        budget.waiters(instance),
         properties.controlPlaneDelay(),
         gauges,
         primary,

@@ -4,7 +4,6 @@ import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.ServingPeriod;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.protocol.error.ErrorType;
@@ -20,61 +19,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
 
 /**
  * Leases the services of this server's backend instances to calls (RT-1). Services come and go with
  * their bundles, so each call takes its own {@link Lease}.
  *
- * <p>Thread safe; leasing is lock-free. Without OSGi, register backends through {@link #services}.
+ * <p>Thread safe; leasing is lock-free. Without OSGi, register backends with {@link
+ * BackendServices}.
  */
 @Component(service = BackendDirectory.class)
-public final class BackendDirectory {
-  private final EngineClock clock;
+public class BackendDirectory {
   private final BackendServices services;
-  private final InstanceAdmission admission;
   private final RequestSuspensions suspensions;
 
-  private final JobBudget budget;
-
-  /** Creates a directory whose instances serve only after {@link InstanceAdmission}. */
   @Activate
-  public BackendDirectory() {
-    this(false);
-  }
-
-  /** Creates a directory that optionally skips admission, for use without a control plane. */
-  public BackendDirectory(boolean skipAdmission) {
-    this(skipAdmission, new EngineClock());
-  }
-
-  public BackendDirectory(boolean skipAdmission, EngineClock clock) {
-    this.clock = clock;
-    services = new BackendServices(skipAdmission);
-    admission = new InstanceAdmission(services);
-    suspensions = new RequestSuspensions(services);
-    budget = new JobBudget(this, Runtime.getRuntime().maxMemory());
-  }
-
-  /** Returns the clock of the engine that this directory belongs to. */
-  public EngineClock clock() {
-    return clock;
-  }
-
-  public BackendServices services() {
-    return services;
-  }
-
-  public InstanceAdmission admission() {
-    return admission;
-  }
-
-  public JobBudget budget() {
-    return budget;
-  }
-
-  public RequestSuspensions suspensions() {
-    return suspensions;
+  public BackendDirectory(
+      @Reference BackendServices services, @Reference RequestSuspensions suspensions) {
+    this.services = services;
+    this.suspensions = suspensions;
   }
 
   /**
@@ -241,13 +204,5 @@ public final class BackendDirectory {
         registration.rejection() != null || !current,
         registration.verdict().kind(),
         Optional.ofNullable(problem));
-  }
-
-  /** Rejects all further leases when the engine stops. The backends keep running. */
-  @Deactivate
-  public void close() {
-    suspensions.closeAll();
-    services.close();
-    budget.close();
   }
 }

@@ -35,8 +35,7 @@ public final class BackendServiceTracker {
 
   @Activate
   public BackendServiceTracker(
-      @Reference BackendDirectory backends, @Reference SnapshotDirectory snapshotDirectory) {
-    BackendServices services = backends.services();
+      @Reference BackendServices services, @Reference SnapshotDirectory snapshotDirectory) {
     coordination =
         new ServiceEvents<>(
             services::addCoordination, services::updateCoordination, services::removeCoordination);

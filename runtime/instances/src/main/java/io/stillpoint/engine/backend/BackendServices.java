@@ -25,6 +25,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * <p>{@link BackendServiceTracker} calls this class under OSGi; tests and embedders call it
  * directly. Thread safe.
  */
-public final class BackendServices {
+@Component(service = BackendServices.class)
+public final class BackendServices implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BackendServices.class);
 
   private final Map<String, InstanceServices> instances = new ConcurrentHashMap<>();
@@ -64,7 +68,14 @@ public final class BackendServices {
   private volatile Consumer<ContractViolation> violationListener = violation -> {};
   private volatile boolean closed;
 
-  BackendServices(boolean skipAdmission) {
+  /** Creates a registry whose instances serve only after {@link InstanceAdmission}. */
+  @Activate
+  public BackendServices() {
+    this(false);
+  }
+
+  /** Creates a registry that optionally skips admission, for use without a control plane. */
+  public BackendServices(boolean skipAdmission) {
     this.skipAdmission = skipAdmission;
   }
 
@@ -356,7 +367,10 @@ public final class BackendServices {
   }
 
   /** Rejects all further leases. The backends keep running. */
-  void close() {
+  /** Rejects all further leases when the engine stops. The backends keep running. */
+  @Deactivate
+  @Override
+  public void close() {
     closed = true;
     for (InstanceServices services : instances.values()) {
       services.storage().all().forEach(registration -> registration.gate().close());

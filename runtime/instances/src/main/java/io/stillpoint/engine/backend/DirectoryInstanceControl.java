@@ -18,12 +18,19 @@ import org.osgi.service.component.annotations.Reference;
 @Component
 public final class DirectoryInstanceControl implements InstanceControl {
   private final BackendDirectory directory;
+  private final BackendServices services;
+  private final RequestSuspensions suspensions;
   private final SettingsSource settings;
 
   @Activate
   public DirectoryInstanceControl(
-      @Reference BackendDirectory directory, @Reference SettingsSource settings) {
+      @Reference BackendDirectory directory,
+      @Reference BackendServices services,
+      @Reference RequestSuspensions suspensions,
+      @Reference SettingsSource settings) {
     this.directory = directory;
+    this.services = services;
+    this.suspensions = suspensions;
     this.settings = settings;
   }
 
@@ -49,7 +56,7 @@ public final class DirectoryInstanceControl implements InstanceControl {
     Deadline deadline = Deadline.after(timeout);
     Semaphore changes = new Semaphore(0);
     Consumer<String> listener = instance -> changes.release();
-    directory.services().addListener(listener);
+    services.addListener(listener);
     try {
       while (true) {
         List<String> serving = serving(bundleId);
@@ -60,14 +67,14 @@ public final class DirectoryInstanceControl implements InstanceControl {
         changes.drainPermits();
       }
     } finally {
-      directory.services().removeListener(listener);
+      services.removeListener(listener);
     }
   }
 
   @Override
   public Suspension suspend(String instance) {
     RequestSuspension suspension =
-        directory.suspensions().suspend(instance, RequestSuspensions.DEFAULT_TIMEOUT);
+        suspensions.suspend(instance, RequestSuspensions.DEFAULT_TIMEOUT);
     return new Suspension() {
       @Override
       public int inFlight() {
@@ -81,7 +88,7 @@ public final class DirectoryInstanceControl implements InstanceControl {
 
       @Override
       public int drain(Deadline deadline) throws InterruptedException {
-        return directory.suspensions().drain(instance, deadline);
+        return suspensions.drain(instance, deadline);
       }
 
       @Override
@@ -98,11 +105,11 @@ public final class DirectoryInstanceControl implements InstanceControl {
 
   @Override
   public void excludeBundle(long bundleId, List<String> instances) {
-    directory.services().excludeBundle(bundleId, instances);
+    services.excludeBundle(bundleId, instances);
   }
 
   @Override
   public void includeBundle(long bundleId) {
-    directory.services().includeBundle(bundleId);
+    services.includeBundle(bundleId);
   }
 }

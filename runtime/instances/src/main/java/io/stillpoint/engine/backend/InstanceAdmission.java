@@ -6,6 +6,9 @@ import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.storage.StorageEngine;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,6 +16,7 @@ import org.slf4j.LoggerFactory;
  * Keeps an instance out of service unless the control plane has verified that its database belongs
  * to this deployment and is on the registered timeline. Thread safe.
  */
+@Component(service = InstanceAdmission.class)
 public final class InstanceAdmission {
   private static final Logger LOG = LoggerFactory.getLogger(InstanceAdmission.class);
 
@@ -24,7 +28,8 @@ public final class InstanceAdmission {
     INCOMPATIBLE_VERSION
   }
 
-  InstanceAdmission(BackendServices services) {
+  @Activate
+  public InstanceAdmission(@Reference BackendServices services) {
     this.services = services;
   }
 

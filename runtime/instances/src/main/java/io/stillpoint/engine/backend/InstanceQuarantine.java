@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.guard.BackendMonitor;
 import io.stillpoint.engine.backend.guard.ContractViolation;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,11 +42,13 @@ public final class InstanceQuarantine {
 
   @Activate
   public InstanceQuarantine(
-      @Reference BackendDirectory directory, @Reference SettingsSource settings) {
-    services = directory.services();
+      @Reference BackendServices services,
+      @Reference EngineClock clock,
+      @Reference SettingsSource settings) {
+    this.services = services;
     this.settings = settings;
     services.setViolationListener(this::onViolation);
-    watchdog = new Scheduler(directory.clock(), "watchdog", 1);
+    watchdog = new Scheduler(clock, "watchdog", 1);
     watchdog.repeat(this::poll, POLL_INTERVAL, POLL_INTERVAL);
   }
 

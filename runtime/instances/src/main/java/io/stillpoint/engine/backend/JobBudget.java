@@ -7,6 +7,7 @@ import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.BatchSizer;
@@ -20,6 +21,10 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
 
 /**
  * Decides how much long-running work this server does at once, and how fast (SNAP-8, BKP-7).
@@ -39,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>No call waits for a resource. Thread-safe.
  */
-public final class JobBudget {
+@Component(service = JobBudget.class)
+public final class JobBudget implements AutoCloseable {
   /** How long a job waits before it tries its claim again. */
   public static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
@@ -96,6 +102,7 @@ public final class JobBudget {
   }
 
   private final BackendDirectory backends;
+  private final BackendServices services;
   private final long sharesPerCategory;
   private final Scheduler helpers;
 
@@ -109,11 +116,21 @@ public final class JobBudget {
   /** The claims that hold a heap share, and the instances that they work on. Guarded by this. */
   private final Map<Claim, String> heapShares = new HashMap<>();
 
-  JobBudget(BackendDirectory backends, long heapBytes) {
+  @Activate
+  public JobBudget(
+      @Reference BackendDirectory backends,
+      @Reference BackendServices services,
+      @Reference EngineClock clock) {
+    this(backends, services, clock, Runtime.getRuntime().maxMemory());
+  }
+
+  JobBudget(
+      BackendDirectory backends, BackendServices services, EngineClock clock, long heapBytes) {
     this.backends = backends;
+    this.services = services;
     sharesPerCategory = Math.max(1, heapBytes / HEAP_BYTES_PER_SHARE);
     long threads = Math.max(MIN_HELPERS, Math.min(MAX_HELPERS, heapBytes / HEAP_BYTES_PER_HELPER));
-    helpers = Scheduler.elastic(backends.clock(), "job-helper", (int) threads);
+    helpers = Scheduler.elastic(clock, "job-helper", (int) threads);
   }
 
   /**
@@ -151,7 +168,7 @@ public final class JobBudget {
    * share of half of the slots (SNAP-8), as far as this machine has the threads. At least 1.
    */
   public int parallelism(String instance) {
-    Registration<StorageEngine> current = backends.services().storage(instance);
+    Registration<StorageEngine> current = services.storage(instance);
     int share =
         current == null
             ? 1
@@ -214,7 +231,9 @@ public final class JobBudget {
   }
 
   /** Interrupts the helpers when the engine stops. */
-  void close() {
+  @Deactivate
+  @Override
+  public void close() {
     helpers.close();
   }
 
@@ -276,7 +295,7 @@ public final class JobBudget {
     }
 
     private boolean tryAcquireHeapShare(String wanted) {
-      Registration<StorageEngine> current = backends.services().storage(wanted);
+      Registration<StorageEngine> current = services.storage(wanted);
       int limit = category.sharesPerInstance(current == null ? 0 : current.properties().slots());
       synchronized (JobBudget.this) {
         List<String> inUse =
@@ -301,7 +320,7 @@ public final class JobBudget {
       } else if (holdsSlot) {
         return true;
       }
-      Registration<StorageEngine> current = backends.services().storage(wanted);
+      Registration<StorageEngine> current = services.storage(wanted);
       int limit = current == null ? 1 : current.properties().slots();
       int usedByBackend = usedByBackend(wanted);
       synchronized (JobBudget.this) {

@@ -8,11 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Suspends and drains the requests of instances whose bundle is being replaced. Thread safe. */
-public final class RequestSuspensions {
+@Component(service = RequestSuspensions.class)
+public final class RequestSuspensions implements AutoCloseable {
   /**
    * Outlasts the wait for a new version and a rollback, and is shorter than the AWS SDKs' read
    * timeouts.
@@ -26,7 +31,8 @@ public final class RequestSuspensions {
 
   private final BackendServices services;
 
-  RequestSuspensions(BackendServices services) {
+  @Activate
+  public RequestSuspensions(@Reference BackendServices services) {
     this.services = services;
   }
 
@@ -84,7 +90,9 @@ public final class RequestSuspensions {
     suspensions.remove(suspension.instance(), suspension);
   }
 
-  void closeAll() {
+  @Deactivate
+  @Override
+  public void close() {
     List.copyOf(suspensions.values()).forEach(RequestSuspension::close);
   }
 }

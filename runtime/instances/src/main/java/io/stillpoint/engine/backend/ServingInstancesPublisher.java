@@ -18,14 +18,22 @@ import org.osgi.service.component.annotations.Reference;
     immediate = true)
 public final class ServingInstancesPublisher implements ServingInstances {
   private final BackendDirectory directory;
+  private final BackendServices services;
+  private final InstanceAdmission admission;
   private final ServiceRegistration<ServingInstances> registration;
   private final Consumer<String> listener = this::onChange;
 
   @Activate
-  public ServingInstancesPublisher(BundleContext context, @Reference BackendDirectory directory) {
+  public ServingInstancesPublisher(
+      BundleContext context,
+      @Reference BackendDirectory directory,
+      @Reference BackendServices services,
+      @Reference InstanceAdmission admission) {
     this.directory = directory;
+    this.services = services;
+    this.admission = admission;
     registration = context.registerService(ServingInstances.class, this, properties());
-    directory.services().addListener(listener);
+    services.addListener(listener);
     update();
   }
 
@@ -49,10 +57,8 @@ public final class ServingInstancesPublisher implements ServingInstances {
     String[] rejections =
         directory.instances().stream()
             .map(InstanceState::name)
-            .filter(name -> !directory.admission().awaitsRecovery(name))
-            .flatMap(
-                name ->
-                    directory.admission().rejection(name).map(why -> name + ": " + why).stream())
+            .filter(name -> !admission.awaitsRecovery(name))
+            .flatMap(name -> admission.rejection(name).map(why -> name + ": " + why).stream())
             .toArray(String[]::new);
     String[] problems =
         directory.instances().stream()
@@ -65,7 +71,7 @@ public final class ServingInstancesPublisher implements ServingInstances {
 
   @Deactivate
   void close() {
-    directory.services().removeListener(listener);
+    services.removeListener(listener);
     synchronized (this) {
       registration.unregister();
     }

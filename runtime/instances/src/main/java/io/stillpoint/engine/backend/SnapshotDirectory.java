@@ -29,6 +29,7 @@ public final class SnapshotDirectory {
   public static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
 
   private final BackendDirectory backends;
+  private final BackendServices services;
   private final OptionalServices<SnapshotEngine> snapshots = new OptionalServices<>();
 
   /** The wrapper of each registered service. */
@@ -39,17 +40,17 @@ public final class SnapshotDirectory {
   private volatile Consumer<SnapshotEngine> onRemoved = removed -> {};
 
   @Activate
-  public SnapshotDirectory(@Reference BackendDirectory backends) {
+  public SnapshotDirectory(
+      @Reference BackendDirectory backends, @Reference BackendServices services) {
     this.backends = backends;
+    this.services = services;
   }
 
   public void addSnapshots(SnapshotEngine engine, Map<String, ?> properties) {
     Object instance = properties.get(BackendProperties.INSTANCE);
     if (instance != null) {
       String name = instance.toString();
-      guarded.put(
-          engine,
-          new GuardedSnapshots(engine, backends.services().monitor(name), () -> limits(name)));
+      guarded.put(engine, new GuardedSnapshots(engine, services.monitor(name), () -> limits(name)));
       snapshots.add(engine, properties);
     }
   }

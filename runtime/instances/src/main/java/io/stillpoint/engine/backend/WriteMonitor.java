@@ -16,16 +16,16 @@ import org.osgi.service.component.annotations.Reference;
     service = {MetricSource.class, HealthCheck.class},
     property = "hc.name=writes")
 public final class WriteMonitor implements MetricSource, HealthCheck {
-  private final BackendDirectory backends;
+  private final BackendServices services;
 
   @Activate
-  public WriteMonitor(@Reference BackendDirectory backends) {
-    this.backends = backends;
+  public WriteMonitor(@Reference BackendServices services) {
+    this.services = services;
   }
 
   @Override
   public List<Metric> metrics() {
-    return backends.services().writeFailures().entrySet().stream()
+    return services.writeFailures().entrySet().stream()
         .map(
             instance ->
                 new Metric(
@@ -39,7 +39,7 @@ public final class WriteMonitor implements MetricSource, HealthCheck {
   @Override
   public Result execute() {
     String problems =
-        backends.services().writeFailures().entrySet().stream()
+        services.writeFailures().entrySet().stream()
             .flatMap(
                 instance ->
                     instance

@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.osgi.service.component.annotations.Component;
 
 /**
  * Tells the time, and decides when background work is due. Tests extend it to skip ahead.
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
  * <p>A {@code Deadline} does not follow this clock, because it limits real work, such as a call to
  * a database. Neither do job leases, which the metadata store times. Thread-safe.
  */
+@Component(service = EngineClock.class)
 public class EngineClock implements InstantSource {
   @Override
   public Instant instant() {

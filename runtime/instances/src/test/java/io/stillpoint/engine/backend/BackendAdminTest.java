@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.testing.TestDirectory;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ class BackendAdminTest {
   @Test
   @Tag("OPS-1")
   void showsReasonOfDegradedInstance() {
-    BackendDirectory directory = new BackendDirectory(true);
+    TestDirectory directory = new TestDirectory(true);
     directory
         .services()
         .addStorage(
@@ -36,7 +37,9 @@ class BackendAdminTest {
                 BackendProperties.CONCURRENCY, 8));
 
     List<BackendSummary> rows =
-        new BackendAdmin(directory, new SettingsSource(EngineSettings.DEFAULT), id -> "").list();
+        new BackendAdmin(
+                directory, directory.budget(), new SettingsSource(EngineSettings.DEFAULT), id -> "")
+            .list();
 
     assertEquals(BackendSummary.Status.SERVING, rows.get(0).status());
     assertEquals("The database refuses writes: its disk is full.", rows.get(0).reason().orElse(""));

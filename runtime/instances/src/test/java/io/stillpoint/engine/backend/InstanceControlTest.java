@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.testing.TestDirectory;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class InstanceControlTest {
   private static final long ID = 7;
 
-  private final BackendDirectory directory = new BackendDirectory(true);
+  private final TestDirectory directory = new TestDirectory(true);
 
   private static <T> T proxy(Class<T> type) {
     return type.cast(
@@ -51,7 +52,11 @@ class InstanceControlTest {
     directory.services().storage("quarantined").setQuarantine("It is in quarantine.");
     assertEquals(
         List.of("quarantined", "serving"),
-        new DirectoryInstanceControl(directory, new SettingsSource(EngineSettings.DEFAULT))
+        new DirectoryInstanceControl(
+                directory,
+                directory.services(),
+                directory.suspensions(),
+                new SettingsSource(EngineSettings.DEFAULT))
             .instances(ID).stream()
                 .filter(InstanceControl.Instance::inMemory)
                 .map(InstanceControl.Instance::name)

@@ -11,6 +11,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.testing.TestDirectory;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Map;
@@ -22,9 +23,10 @@ import org.junit.jupiter.api.Test;
 class InstanceQuarantineTest {
   private static final String INSTANCE = "theirs";
 
-  private final BackendDirectory directory = new BackendDirectory(true);
+  private final TestDirectory directory = new TestDirectory(true);
   private final InstanceQuarantine quarantine =
-      new InstanceQuarantine(directory, new SettingsSource(EngineSettings.DEFAULT));
+      new InstanceQuarantine(
+          directory.services(), directory.clock(), new SettingsSource(EngineSettings.DEFAULT));
 
   @AfterEach
   void end() {

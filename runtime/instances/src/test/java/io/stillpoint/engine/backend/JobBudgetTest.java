@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.backend.JobBudget.Claim;
+import io.stillpoint.engine.testing.TestDirectory;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the heap shares. {@code SlotsTest} tests the slots with real jobs. */
 @Tag("BKP-7")
 class JobBudgetTest {
-  private final BackendDirectory backends = new BackendDirectory(true);
+  private final TestDirectory backends = new TestDirectory(true);
 
   private static Claim claim(JobBudget budget, Category category) {
     return budget.claim(category, category::name);
@@ -21,7 +22,7 @@ class JobBudgetTest {
 
   @Test
   void admitsOneJobOfEachKindInSmallHeap() {
-    JobBudget budget = new JobBudget(backends, 128 << 20);
+    JobBudget budget = new JobBudget(backends, backends.services(), backends.clock(), 128 << 20);
     Claim first = claim(budget, Category.BACKUP);
     Claim second = claim(budget, Category.BACKUP);
     assertTrue(first.tryAcquireHeapShare());
@@ -35,7 +36,7 @@ class JobBudgetTest {
 
   @Test
   void jobThatWaitsForHeapShareDoesNotQueueForSlot() {
-    JobBudget budget = new JobBudget(backends, 1 << 30);
+    JobBudget budget = new JobBudget(backends, backends.services(), backends.clock(), 1 << 30);
     Claim first = claim(budget, Category.VERIFICATION);
     Claim second = claim(budget, Category.VERIFICATION);
     assertTrue(first.tryAcquire("left"));

@@ -10,6 +10,7 @@ import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.DetachedTask;
 import io.stillpoint.engine.admin.PluginStanding;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BackendServices;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.Metadata;
@@ -21,8 +22,8 @@ import io.stillpoint.engine.deployment.signed.Rollout;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobRunner;
 import io.stillpoint.engine.job.transfer.TableData;
-import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.table.recovery.RestoreMonitor;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
@@ -77,6 +78,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
   private static final Duration SUPERSEDE_WAIT = Duration.ofSeconds(5);
 
   private final BackendDirectory backends;
+  private final BackendServices services;
   private final Metadata metadata;
   private final ServerRegistry servers;
   private final DeploymentStore store;
@@ -114,31 +116,33 @@ public final class DeploymentService implements Deployment, HealthCheck {
   @Activate
   public DeploymentService(
       @Reference BackendDirectory backends,
+      @Reference BackendServices services,
+      @Reference EngineClock clock,
       @Reference Metadata metadata,
       @Reference ServerRegistry servers,
       @Reference DeploymentStore store,
       @Reference OutsideEvidence evidence,
       @Reference KnownTimelines timelines,
-      @Reference ControlPlane control,
+      @Reference RestoreMonitor restores,
       @Reference JarRepository jars,
       @Reference SettingsSource settings,
       @Reference JobMonitor monitor) {
     this.backends = backends;
+    this.services = services;
     this.metadata = metadata;
     this.servers = servers;
     this.store = store;
     this.evidence = evidence;
     this.timelines = timelines;
-    restores = control.restores();
+    this.restores = restores;
     this.jars = jars;
-    reconciler = new Reconciler(backends.clock(), servers, store, jars, this::requireTarget);
+    reconciler = new Reconciler(clock, servers, store, jars, this::requireTarget);
     participant =
-        new Participant(
-            backends.clock(), settings, servers, store, jars, reconciler, this::requireTarget);
-    jobs = new RolloutJobs(backends.clock(), metadata, servers, store, settings);
-    runner = monitor.newRunner(jobs, Scheduler.elastic(backends.clock(), "rollout", 1), JOB_LEASE);
-    scheduler = new Scheduler(backends.clock(), "deployment", 2);
-    backends.services().addListener(instanceListener);
+        new Participant(clock, settings, servers, store, jars, reconciler, this::requireTarget);
+    jobs = new RolloutJobs(clock, metadata, servers, store, settings);
+    runner = monitor.newRunner(jobs, Scheduler.elastic(clock, "rollout", 1), JOB_LEASE);
+    scheduler = new Scheduler(clock, "deployment", 2);
+    services.addListener(instanceListener);
     scheduler.schedule(this::poll, Duration.ZERO);
   }
 
@@ -443,7 +447,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
 
   @Deactivate
   void close() {
-    backends.services().removeListener(instanceListener);
+    services.removeListener(instanceListener);
     scheduler.close();
     runner.close();
   }

@@ -4,6 +4,7 @@ import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.engine.admin.CallCounts;
 import io.stillpoint.engine.admin.CallStatistics;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BackendServices;
 import io.stillpoint.engine.backend.InstanceQuarantine;
 import io.stillpoint.engine.backend.guard.CallCounters;
 import io.stillpoint.engine.deployment.ServerRegistry;
@@ -16,22 +17,25 @@ import org.osgi.service.component.annotations.Reference;
 @Component
 public final class ReportedCalls implements CallStatistics {
   private final BackendDirectory backends;
+  private final BackendServices services;
   private final InstanceQuarantine quarantine;
   private final ServerRegistry servers;
 
   @Activate
   public ReportedCalls(
       @Reference BackendDirectory backends,
+      @Reference BackendServices services,
       @Reference InstanceQuarantine quarantine,
       @Reference ServerRegistry servers) {
     this.backends = backends;
+    this.services = services;
     this.quarantine = quarantine;
     this.servers = servers;
   }
 
   @Override
   public Reading read(String instance) {
-    CallCounters counters = backends.services().counters(instance);
+    CallCounters counters = services.counters(instance);
     Availability availability = availability(instance);
     boolean embedded = availability != Availability.DOWN && !backends.isShared(instance);
     return new Reading(availability, embedded, counters.total(), counters.recent());

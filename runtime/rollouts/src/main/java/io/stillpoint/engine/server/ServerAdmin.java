@@ -11,8 +11,10 @@ import io.stillpoint.engine.admin.RequestStatistics;
 import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.admin.Usage;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BackendServices;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.OptionalBundle;
+import io.stillpoint.engine.backend.RequestSuspensions;
 import io.stillpoint.engine.backend.guard.CallCounters;
 import io.stillpoint.engine.backend.guard.CallOutcome;
 import io.stillpoint.engine.deployment.HomeLocator;
@@ -26,6 +28,7 @@ import io.stillpoint.engine.deployment.masterkey.KeyFolder;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.LocalJob;
 import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
@@ -80,6 +83,9 @@ public final class ServerAdmin implements Servers {
 
   private final BundleContext context;
   private final BackendDirectory backends;
+  private final BackendServices services;
+  private final RequestSuspensions suspensions;
+  private final EngineClock clock;
   private final Metadata metadata;
   private final ServerRegistry servers;
   private final KeyFolder keys;
@@ -120,6 +126,9 @@ public final class ServerAdmin implements Servers {
   public ServerAdmin(
       BundleContext context,
       @Reference BackendDirectory backends,
+      @Reference BackendServices services,
+      @Reference RequestSuspensions suspensions,
+      @Reference EngineClock clock,
       @Reference Metadata metadata,
       @Reference HomeLocator homeLocator,
       @Reference ServerRegistry servers,
@@ -128,6 +137,9 @@ public final class ServerAdmin implements Servers {
       @Reference SharedInstancesCheck readiness) {
     this.context = context;
     this.backends = backends;
+    this.services = services;
+    this.suspensions = suspensions;
+    this.clock = clock;
     this.metadata = metadata;
     this.keys = keys;
     this.jobs = jobs;
@@ -141,11 +153,11 @@ public final class ServerAdmin implements Servers {
             Runtime.getRuntime().maxMemory(),
             StepListener.none());
     this.servers = servers;
-    startup = backends.clock().after(STARTUP);
+    startup = clock.after(STARTUP);
     // Two threads, because a health check can take seconds, and must not delay a heartbeat.
-    scheduler = new Scheduler(backends.clock(), "server-report", 2);
+    scheduler = new Scheduler(clock, "server-report", 2);
     listener = instance -> scheduler.schedule(this::reportChangedInstances, Duration.ZERO);
-    backends.services().addListener(listener);
+    services.addListener(listener);
     scheduler.repeat(this::reportChangedInstances, Duration.ZERO, TICK);
     scheduler.repeat(this::reportHealth, TICK, TICK);
     scheduler.repeat(this::heartbeat, TICK, ServerRegistry.HEARTBEAT_INTERVAL);
@@ -178,7 +190,7 @@ public final class ServerAdmin implements Servers {
   }
 
   private List<Summary> summarize(List<Peer> peers) {
-    return peers.stream().map(peer -> ServerReports.toSummary(peer, backends.clock())).toList();
+    return peers.stream().map(peer -> ServerReports.toSummary(peer, clock)).toList();
   }
 
   @Override
@@ -208,7 +220,7 @@ public final class ServerAdmin implements Servers {
             throw stillRunning(id);
           }
           readOthers();
-          return ServerReports.toSummary(peer, backends.clock());
+          return ServerReports.toSummary(peer, clock);
         });
   }
 
@@ -273,7 +285,7 @@ public final class ServerAdmin implements Servers {
           lastHealth = checkHealth();
           boolean starting = lastHealth.status() == Status.FAILED || healthSource == null;
           quickReports = starting ? Math.max(0, quickReports - 1) : 0;
-          nextCheck = backends.clock().after(quickReports > 0 ? Duration.ZERO : CHECK_INTERVAL);
+          nextCheck = clock.after(quickReports > 0 ? Duration.ZERO : CHECK_INTERVAL);
           report(servers::put);
         });
   }
@@ -327,7 +339,7 @@ public final class ServerAdmin implements Servers {
    * store, so a probation would otherwise miss its failures.
    */
   private void counted(Runnable report) {
-    CallCounters counters = backends.services().counters(metadata.home());
+    CallCounters counters = services.counters(metadata.home());
     try {
       report.run();
       counters.count(REPORT_OPERATION, CallOutcome.ANSWERED);
@@ -357,8 +369,7 @@ public final class ServerAdmin implements Servers {
         .map(InstanceState::name)
         .distinct()
         .filter(name -> backends.isShared(name) && !failing.contains(name))
-        .collect(
-            Collectors.toMap(name -> name, name -> backends.services().counters(name).total()));
+        .collect(Collectors.toMap(name -> name, name -> services.counters(name).total()));
   }
 
   private List<Map<String, String>> setup() {
@@ -379,7 +390,7 @@ public final class ServerAdmin implements Servers {
     Objects.requireNonNullElse(reported, Map.<String, Reach>of())
         .forEach(
             (name, before) -> {
-              if (backends.suspensions().find(name) != null) {
+              if (suspensions.find(name) != null) {
                 instances.put(name, before);
               }
             });
@@ -424,7 +435,7 @@ public final class ServerAdmin implements Servers {
         bundleVersions(),
         health.status(),
         keys.fingerprints(),
-        backends.clock().instant(),
+        clock.instant(),
         true,
         activity(health));
   }
@@ -462,7 +473,7 @@ public final class ServerAdmin implements Servers {
 
   @Deactivate
   void close() {
-    backends.services().removeListener(listener);
+    services.removeListener(listener);
     scheduler.close();
     try {
       if (reported != null) {

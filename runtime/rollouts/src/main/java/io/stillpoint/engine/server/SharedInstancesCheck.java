@@ -2,9 +2,10 @@ package io.stillpoint.engine.server;
 
 import io.stillpoint.engine.PeerReadiness;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BackendServices;
 import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.backend.RequestSuspensions;
 import io.stillpoint.engine.catalog.RegistryCache;
-import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry.Peer;
 import java.util.List;
@@ -30,6 +31,8 @@ import org.osgi.service.component.annotations.Reference;
     property = {"hc.name=shared instances", "hc.tags=ready"})
 public final class SharedInstancesCheck implements PeerReadiness, HealthCheck {
   private final BackendDirectory backends;
+  private final BackendServices services;
+  private final RequestSuspensions suspensions;
   private final Metadata metadata;
   private final RegistryCache tables;
 
@@ -50,11 +53,15 @@ public final class SharedInstancesCheck implements PeerReadiness, HealthCheck {
   @Activate
   public SharedInstancesCheck(
       @Reference BackendDirectory backends,
+      @Reference BackendServices services,
+      @Reference RequestSuspensions suspensions,
       @Reference Metadata metadata,
-      @Reference TableDirectory directory) {
+      @Reference RegistryCache registrations) {
     this.backends = backends;
+    this.services = services;
+    this.suspensions = suspensions;
     this.metadata = metadata;
-    tables = directory.registrations();
+    tables = registrations;
   }
 
   void heartbeatSucceeded(List<Peer> peers, Set<String> failingInstances) {
@@ -88,7 +95,7 @@ public final class SharedInstancesCheck implements PeerReadiness, HealthCheck {
 
   private Optional<String> problem() {
     String home = metadata.home();
-    if (backends.services().isExcluded(home)) {
+    if (services.isExcluded(home)) {
       return Optional.of("The bundle of the home instance '" + home + "' is stuck.");
     } else if (comparison.hasPeers() && !isSuspended(home) && hasBrokenItsHome()) {
       return Optional.of(
@@ -114,7 +121,7 @@ public final class SharedInstancesCheck implements PeerReadiness, HealthCheck {
   }
 
   private long homeGeneration() {
-    return backends.services().generation(metadata.home());
+    return services.generation(metadata.home());
   }
 
   private PeerComparison.Own ownInstances() {
@@ -130,8 +137,7 @@ public final class SharedInstancesCheck implements PeerReadiness, HealthCheck {
         name ->
             !(running.contains(name) && worked.contains(name))
                 && isOut(name)
-                && (backends.services().isExcluded(name)
-                    || tables.listedInstances().contains(name)));
+                && (services.isExcluded(name) || tables.listedInstances().contains(name)));
   }
 
   private boolean isOut(String instance) {
@@ -143,6 +149,6 @@ public final class SharedInstancesCheck implements PeerReadiness, HealthCheck {
   }
 
   private boolean isSuspended(String instance) {
-    return backends.suspensions().find(instance) != null;
+    return suspensions.find(instance) != null;
   }
 }

@@ -7,7 +7,6 @@ import io.stillpoint.engine.access.SigningSecret;
 import io.stillpoint.engine.access.role.DeclaredRole;
 import io.stillpoint.engine.access.role.RoleDirectory;
 import io.stillpoint.engine.access.role.SessionEpoch;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.deployment.masterkey.MasterKey;
 import io.stillpoint.engine.deployment.signed.DeploymentStore;
@@ -63,12 +62,12 @@ public final class Sessions {
       @Reference RoleDirectory roles,
       @Reference DeploymentStore records,
       @Reference SettingsSource settings,
-      @Reference BackendDirectory backends) {
+      @Reference EngineClock clock) {
     this.ring = ring;
     this.roles = roles;
     this.records = records;
     this.settings = settings;
-    clock = backends.clock();
+    this.clock = clock;
   }
 
   /**

@@ -5,6 +5,7 @@ import io.stillpoint.engine.backend.Bulkhead.Permit;
 import io.stillpoint.engine.backend.Bulkhead.User;
 import io.stillpoint.engine.backend.Gate;
 import io.stillpoint.engine.backend.RequestSuspension;
+import io.stillpoint.engine.backend.RequestSuspensions;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.protocol.model.TableRef;
@@ -31,6 +32,7 @@ final class AdmissionController {
   private static final long MAX_UNRESERVED_BYTES = 64 * 1024;
 
   private final BackendDirectory backends;
+  private final RequestSuspensions suspensions;
   private final TableAccess access;
   private final Supplier<String> home;
   private final Executor starter;
@@ -43,8 +45,13 @@ final class AdmissionController {
    * @param starter continues a call that had to wait for a permit
    */
   AdmissionController(
-      BackendDirectory backends, TableAccess access, Supplier<String> home, Executor starter) {
+      BackendDirectory backends,
+      RequestSuspensions suspensions,
+      TableAccess access,
+      Supplier<String> home,
+      Executor starter) {
     this.backends = backends;
+    this.suspensions = suspensions;
     this.access = access;
     this.home = home;
     this.starter = starter;
@@ -115,7 +122,7 @@ final class AdmissionController {
 
   private @Nullable RequestSuspension findSuspension(SortedSet<String> instances) {
     for (String instance : instances) {
-      RequestSuspension suspension = backends.suspensions().find(instance);
+      RequestSuspension suspension = suspensions.find(instance);
       if (suspension != null) {
         return suspension;
       }

@@ -6,6 +6,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Bulkhead;
+import io.stillpoint.engine.backend.RequestSuspensions;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.dynamodb.Call;
@@ -116,6 +117,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       Quotas quotas,
       OperationRegistry operations,
       BackendDirectory backends,
+      RequestSuspensions suspensions,
       TableAccess access,
       Supplier<String> home,
       Duration timeout,
@@ -127,7 +129,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
     this.slowLog = slowLog;
     this.quotas = quotas;
     this.operations = operations;
-    admission = new AdmissionController(backends, access, home, admissionPool);
+    admission = new AdmissionController(backends, suspensions, access, home, admissionPool);
     workers = access.workers();
     this.timeout = timeout;
     this.requestBudgets = requestBudgets;

@@ -10,12 +10,12 @@ import io.stillpoint.engine.admin.AccessDecisions;
 import io.stillpoint.engine.admin.AccessDecisions.Question;
 import io.stillpoint.engine.admin.AccessDecisions.Session;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.policy.ConditionKeys;
 import io.stillpoint.engine.policy.InvalidPolicyException;
 import io.stillpoint.engine.policy.Principal;
 import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.InstantSource;
 import java.util.List;
@@ -43,11 +43,11 @@ public final class Senders {
       @Reference KeyRing keys,
       @Reference RoleDirectory roles,
       @Reference SettingsSource settings,
-      @Reference BackendDirectory backends) {
+      @Reference EngineClock clock) {
     this.keys = keys;
     this.roles = roles;
     this.settings = settings;
-    clock = backends.clock();
+    this.clock = clock;
   }
 
   /** Returns the caller, or throws {@link AdminException} if there could be none. */

@@ -5,7 +5,6 @@ import io.stillpoint.engine.access.identity.WebIdentities;
 import io.stillpoint.engine.access.role.RoleDirectory;
 import io.stillpoint.engine.access.session.OpenSession;
 import io.stillpoint.engine.access.session.Sessions;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.dynamodb.auth.SignatureAuthenticator;
 import io.stillpoint.engine.dynamodb.auth.Signer;
@@ -15,6 +14,7 @@ import io.stillpoint.engine.dynamodb.explain.RecentDenials;
 import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.Response;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
@@ -55,9 +55,9 @@ public final class SecurityTokenService implements AutoCloseable {
       @Reference WebIdentities identities,
       @Reference Sessions sessions,
       @Reference SettingsSource settings,
-      @Reference BackendDirectory backends) {
+      @Reference EngineClock clock) {
     this.authenticator = authenticator;
-    assumer = new RoleAssumer(roles, identities, sessions, settings, backends.clock());
+    assumer = new RoleAssumer(roles, identities, sessions, settings, clock);
   }
 
   /**

@@ -16,6 +16,7 @@ import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.NeedsRecoveryException;
+import io.stillpoint.engine.catalog.RegistryCache;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntent;
@@ -23,8 +24,8 @@ import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.deployment.Metadata;
-import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.table.lifecycle.TableFinder;
+import io.stillpoint.engine.table.lifecycle.TableLifecycle;
 import io.stillpoint.engine.table.recovery.Inventory;
 import io.stillpoint.engine.table.recovery.TableCopies;
 import io.stillpoint.format.table.ChangeLogSettings;
@@ -70,7 +71,8 @@ public final class TableAdmin implements Tables {
   private final DefinitionCache definitions;
   private final Inventory inventory;
   private final TableOperations operations;
-  private final ControlPlane control;
+  private final TableLifecycle lifecycle;
+  private final TableSizes sizes;
   private final BackendDirectory backends;
   private final TableFinder finder;
   private final TableLocator locator;
@@ -82,18 +84,22 @@ public final class TableAdmin implements Tables {
       @Reference DefinitionCache definitions,
       @Reference Inventory inventory,
       @Reference TableDirectory tables,
+      @Reference TableLocator locator,
+      @Reference RegistryCache registrations,
       @Reference TableOperations operations,
-      @Reference ControlPlane control,
+      @Reference TableLifecycle lifecycle,
+      @Reference TableSizes sizes,
       @Reference BackendDirectory backends) {
     this.metadata = metadata;
     this.registry = registry;
     this.definitions = definitions;
     this.inventory = inventory;
     this.operations = operations;
-    this.control = control;
+    this.lifecycle = lifecycle;
+    this.sizes = sizes;
     this.backends = backends;
-    this.locator = tables.locator();
-    this.finder = new TableFinder(registry, tables, control.lifecycle());
+    this.locator = locator;
+    this.finder = new TableFinder(registry, tables, locator, registrations, lifecycle);
   }
 
   @Override
@@ -103,7 +109,7 @@ public final class TableAdmin implements Tables {
     Deadline deadline =
         Deadline.after(rows.size() < MANY_TABLES ? SIZES_TIMEOUT : MANY_SIZES_TIMEOUT);
     return Stream.concat(
-            summarize(rows, table -> control.sizes().of(table, deadline)).stream(),
+            summarize(rows, table -> sizes.of(table, deadline)).stream(),
             creating.stream()
                 .filter(row -> rows.stream().noneMatch(other -> other.table().equals(row.table())))
                 .map(row -> withoutDetails(row, TableSummary.Status.CREATING, Optional.empty())))
@@ -113,7 +119,7 @@ public final class TableAdmin implements Tables {
   /** Returns the registrations that the creations in progress will add. */
   private List<TableRegistration> beingCreated() {
     try {
-      return control.lifecycle().activeIntents(Deadline.after(TIMEOUT)).stream()
+      return lifecycle.activeIntents(Deadline.after(TIMEOUT)).stream()
           .filter(intent -> intent.kind() == TableIntent.Kind.CREATE)
           .map(TableIntent::registration)
           .toList();

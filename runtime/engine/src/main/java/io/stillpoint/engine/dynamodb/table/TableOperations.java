@@ -10,20 +10,22 @@ import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.PlacementRules;
+import io.stillpoint.engine.catalog.RegistryCache;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntents;
+import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.catalog.UpdateRule;
+import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.authorization.DefinitionFinder;
 import io.stillpoint.engine.dynamodb.authorization.Listings;
 import io.stillpoint.engine.dynamodb.stream.StreamOperations;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.table.lifecycle.TableFinder;
 import io.stillpoint.engine.table.lifecycle.TableLifecycle;
 import io.stillpoint.engine.table.lifecycle.TableListeners;
@@ -91,7 +93,9 @@ public final class TableOperations {
   private final Metadata metadata;
   private final NameRegistry registry;
   private final PlacementRules placementRules;
-  private final ControlPlane control;
+  private final TableLifecycle lifecycle;
+  private final TableSizes sizes;
+  private final ChangeLogs changeLogs;
   private final SettingsSource settings;
   private final EngineClock clock;
   private final TableFinder finder;
@@ -100,23 +104,30 @@ public final class TableOperations {
   @Activate
   public TableOperations(
       @Reference BackendDirectory backends,
+      @Reference EngineClock clock,
       @Reference Metadata metadata,
       @Reference NameRegistry registry,
       @Reference PlacementRules placementRules,
       @Reference TableDirectory tables,
-      @Reference ControlPlane control,
+      @Reference TableLocator locator,
+      @Reference RegistryCache registrations,
+      @Reference TableLifecycle lifecycle,
+      @Reference TableSizes sizes,
+      @Reference ChangeLogs changeLogs,
       @Reference SettingsSource settings) {
     this.metadata = metadata;
     this.placementRules = placementRules;
 
     this.backends = backends;
     this.registry = registry;
-    this.control = control;
+    this.lifecycle = lifecycle;
+    this.sizes = sizes;
+    this.changeLogs = changeLogs;
     this.settings = settings;
-    this.clock = backends.clock();
+    this.clock = clock;
     this.listings = new Listings(clock, () -> settings.current().region());
-    this.finder = new TableFinder(registry, tables, control.lifecycle());
-    control.lifecycle().limitTables(account -> settings.current().quotas().maxTables(account));
+    this.finder = new TableFinder(registry, tables, locator, registrations, lifecycle);
+    lifecycle.limitTables(account -> settings.current().quotas().maxTables(account));
     defineUpdate("UpdateTable", (table, json) -> update(table, UpdateTable.from(json)));
     defineUpdate(
         "UpdateTimeToLive",
@@ -131,7 +142,7 @@ public final class TableOperations {
 
   /** Sets the rule that {@link #alter} applies to the requests of an API operation. */
   public void defineUpdate(String operation, UpdateRule rule) {
-    control.lifecycle().defineUpdate(operation, rule);
+    lifecycle.defineUpdate(operation, rule);
   }
 
   /** Creates a table and describes it with the status CREATING. */
@@ -141,7 +152,7 @@ public final class TableOperations {
     TableDefinition definition =
         withStreamAndTags(define(context.account(), request, transitionDueAt(instance)), request);
 
-    control.lifecycle().create(definition, instance, context.deadline());
+    lifecycle.create(definition, instance, context.deadline());
     TableInfo created = new TableInfo(definition, TableStatus.CREATING, 0, instance);
     return description("TableDescription", awaitIfInstant(created), NO_ITEMS);
   }
@@ -155,8 +166,7 @@ public final class TableOperations {
 
   /** Applies a change to a table that is not created yet, and so needs no backfill for TTL. */
   public TableDefinition applyToNew(TableDefinition table, TableChange change) {
-    TableDefinition next =
-        control.lifecycle().plan(new TableInfo(table, TableStatus.ACTIVE, 0, ""), change);
+    TableDefinition next = lifecycle.plan(new TableInfo(table, TableStatus.ACTIVE, 0, ""), change);
     return next.setting(TimeToLive.SETTING)
         .map(
             ttl ->
@@ -330,9 +340,7 @@ public final class TableOperations {
         .call(
             context.deadline(),
             () ->
-                control
-                    .lifecycle()
-                    .update(awaitPreviousChange(change, context), change, context.deadline()));
+                lifecycle.update(awaitPreviousChange(change, context), change, context.deadline()));
   }
 
   /** Waits on behalf of a client that may have been told that the previous change was done. */
@@ -348,7 +356,7 @@ public final class TableOperations {
 
   /** Returns the listeners that take part in these operations. */
   public TableListeners listeners() {
-    return control.lifecycle().listeners();
+    return lifecycle.listeners();
   }
 
   /** Deletes a table and describes it with the status DELETING, also on a repeated request. */
@@ -396,11 +404,11 @@ public final class TableOperations {
     TableSizes.Sizes sizes = sizes(table);
     listeners().beforeDeletion(table.definition());
     if (settings.current().instantTables()) {
-      control.lifecycle().deleteNow(List.of(table), Deadline.after(TransitionWaiter.LIMIT));
+      lifecycle.deleteNow(List.of(table), Deadline.after(TransitionWaiter.LIMIT));
     } else {
-      control.lifecycle().delete(table, transitionDueAt(table.instance()));
+      lifecycle.delete(table, transitionDueAt(table.instance()));
     }
-    control.sizes().invalidate(table.definition().id());
+    this.sizes.invalidate(table.definition().id());
     return description(
         "TableDescription",
         new TableInfo(table.definition(), TableStatus.DELETING, table.revision(), table.instance()),
@@ -445,9 +453,9 @@ public final class TableOperations {
   /** Returns null if a table serves, but could not be measured in time. */
   private TableSizes.@Nullable Sizes sizes(TableInfo table) {
     if (table.status() == TableStatus.CREATING || table.status() == TableStatus.DELETING) {
-      return control.sizes().of(table, Deadline.after(Duration.ZERO)).orElse(NO_ITEMS);
+      return sizes.of(table, Deadline.after(Duration.ZERO)).orElse(NO_ITEMS);
     }
-    return control.sizes().of(table).orElse(null);
+    return sizes.of(table).orElse(null);
   }
 
   private Bytes description(String member, TableInfo table, TableSizes.@Nullable Sizes sizes) {
@@ -465,12 +473,7 @@ public final class TableOperations {
   /** Returns the operations on these tables' streams. */
   public StreamOperations streams() {
     return new StreamOperations(
-        registry,
-        finder,
-        control.changeLogs(),
-        control.lifecycle().deletedStreams(),
-        settings,
-        listings);
+        registry, finder, changeLogs, lifecycle.deletedStreams(), settings, listings);
   }
 
   Instant now() {

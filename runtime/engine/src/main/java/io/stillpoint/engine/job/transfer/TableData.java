@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * consistent. Methods block, and throw {@link StaleRevisionException} once the copy's revision has
  * changed. Thread-safe.
  */
-public record TableData(BackendDirectory backends, LocatedTable copy) {
+public record TableData(BackendDirectory backends, JobBudget budget, LocatedTable copy) {
   /** The number of bytes that a transfer reads or writes at once. */
   public static final long PAGE_BYTES = 2L << 20;
 
@@ -85,12 +85,12 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
 
   /** Returns this copy's sizer for one kind of work. See {@link JobBudget#batchSizer}. */
   public BatchSizer batchSizer(String work, int max) {
-    return backends.budget().batchSizer(copy.instance(), copy.stored().id(), work, max);
+    return budget.batchSizer(copy.instance(), copy.stored().id(), work, max);
   }
 
   /** Returns {@link JobBudget#parallelism} for this copy's instance. */
   public int parallelism() {
-    return backends.budget().parallelism(copy.instance());
+    return budget.parallelism(copy.instance());
   }
 
   /**
@@ -103,7 +103,7 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
     for (int from = 0; from < entries.size(); from += size) {
       slices.add(entries.subList(from, Math.min(entries.size(), from + size)));
     }
-    Parallel.forEach(backends.budget().helpers(), slices, action, failure -> 0);
+    Parallel.forEach(budget.helpers(), slices, action, failure -> 0);
   }
 
   /**

@@ -133,6 +133,7 @@ final class BackfillJobHandler implements JobHandler {
    */
   BackfillJobHandler(
       BackendDirectory backends,
+      JobBudget budget,
       Metadata metadata,
       TableDirectory tables,
       TableSizes sizes,
@@ -144,8 +145,7 @@ final class BackfillJobHandler implements JobHandler {
     this.tables = tables;
     this.sizes = sizes;
     this.payload = payload;
-    claim =
-        backends.budget().claim(Category.TRANSFER, () -> "backfill of " + payload.names().table());
+    claim = budget.claim(Category.TRANSFER, () -> "backfill of " + payload.names().table());
 
     EntryKey from = null;
     List<Long> watermarks = List.of();
@@ -155,7 +155,8 @@ final class BackfillJobHandler implements JobHandler {
       watermarks = checkpoint.watermarks();
       checkpointedItems = checkpoint.items();
     }
-    backfill = new IndexBackfill(backends, payload.instance(), payload.table(), payload.space());
+    backfill =
+        new IndexBackfill(backends, budget, payload.instance(), payload.table(), payload.space());
     backfill.resumeAt(from, watermarks, checkpointedItems);
   }
 

@@ -6,6 +6,7 @@ import io.stillpoint.engine.admin.JobState;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.PollerStatus;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.deployment.Metadata;
@@ -18,6 +19,7 @@ import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.JobRunner;
 import io.stillpoint.engine.job.JobSigning;
 import io.stillpoint.engine.table.backfill.BackfillJobHandler.Payload;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
@@ -25,6 +27,10 @@ import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.List;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
 
 /**
  * Runs index backfills as jobs in the {@code index-build} queue.
@@ -33,6 +39,7 @@ import java.util.List;
  * the instance's bulkhead like a request, so many backfills can share a few threads. The table
  * definition is authoritative: a job ends if its index no longer needs a backfill. Thread-safe.
  */
+@Component(service = BackfillJobs.class)
 public final class BackfillJobs implements JobKind, AutoCloseable {
   public static final String QUEUE = MetadataCollection.BACKFILL_JOBS.name();
 
@@ -40,6 +47,7 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
   public static final Duration LEASE = Duration.ofSeconds(20);
 
   private final BackendDirectory backends;
+  private final JobBudget budget;
   private final Metadata metadata;
   private final TableDirectory tables;
 
@@ -53,8 +61,22 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
     WAITING
   }
 
+  @Activate
+  public BackfillJobs(
+      @Reference BackendDirectory backends,
+      @Reference JobBudget budget,
+      @Reference EngineClock clock,
+      @Reference Metadata metadata,
+      @Reference TableDirectory tables,
+      @Reference TableSizes sizes,
+      @Reference JobMonitor monitor) {
+    this(backends, budget, clock, metadata, tables, sizes, monitor, LEASE);
+  }
+
   public BackfillJobs(
       BackendDirectory backends,
+      JobBudget budget,
+      EngineClock clock,
       Metadata metadata,
       TableDirectory tables,
       TableSizes sizes,
@@ -63,15 +85,14 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
     this.metadata = metadata;
 
     this.backends = backends;
+    this.budget = budget;
     this.tables = tables;
 
     this.sizes = sizes;
     this.monitor = monitor;
     this.runner =
         monitor.newRunner(
-            this,
-            new Scheduler(backends.clock(), "index-build", Threads.forBackgroundWork()),
-            lease);
+            this, new Scheduler(clock, "index-build", Threads.forBackgroundWork()), lease);
   }
 
   /** Submits a backfill unless one is already queued or running. Does not block. */
@@ -138,7 +159,7 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
   @Override
   public JobHandler resume(Job job, JobHandler.Attempt attempt) {
     return new BackfillJobHandler(
-        backends, metadata, tables, sizes, Payload.decode(job.payload()), job.progress());
+        backends, budget, metadata, tables, sizes, Payload.decode(job.payload()), job.progress());
   }
 
   @Override
@@ -162,6 +183,7 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
   }
 
   /** Releases this server's backfills to other servers. Blocks for a few seconds at most. */
+  @Deactivate
   @Override
   public void close() {
     runner.close();

@@ -9,6 +9,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableInfo;
@@ -53,6 +54,7 @@ final class IndexBackfill {
   private static final int RUN_OF_NEW_ITEMS = 200;
 
   private final BackendDirectory backends;
+  private final JobBudget budget;
   private final String instance;
   private final TableId table;
   private final int space;
@@ -80,13 +82,20 @@ final class IndexBackfill {
   }
 
   /** Creates a backfill of the index stored in {@code space}. */
-  IndexBackfill(BackendDirectory backends, String instance, TableId table, int space) {
-    this(backends, instance, table, space, PAGE_ENTRIES);
+  IndexBackfill(
+      BackendDirectory backends, JobBudget budget, String instance, TableId table, int space) {
+    this(backends, budget, instance, table, space, PAGE_ENTRIES);
   }
 
   IndexBackfill(
-      BackendDirectory backends, String instance, TableId table, int space, int pageEntries) {
+      BackendDirectory backends,
+      JobBudget budget,
+      String instance,
+      TableId table,
+      int space,
+      int pageEntries) {
     this.backends = backends;
+    this.budget = budget;
     this.instance = instance;
     this.table = table;
     this.space = space;
@@ -173,7 +182,7 @@ final class IndexBackfill {
               ? item -> indexEntry(definition, index.get(), item)
               : item -> ExpiryIndex.entry(ttl.get(), item);
       TableData data =
-          new TableData(backends, new LocatedTable(instance, stored.get(), definition));
+          new TableData(backends, budget, new LocatedTable(instance, stored.get(), definition));
       return checkWatermark(storage, stored.get())
           .map(found -> backfill(new BackfillTarget(data, storage, space, derive), found, alone))
           .orElse(Step.MORE);
@@ -196,7 +205,7 @@ final class IndexBackfill {
             : Long.MAX_VALUE;
     List<UnindexedItems.Position> reached = new ArrayList<>();
     try {
-      new Pipeline(backends.budget().helpers(), sink, Deadline.after(BatchSizer.TARGET), maxItems)
+      new Pipeline(budget.helpers(), sink, Deadline.after(BatchSizer.TARGET), maxItems)
           .run(List.of(items), reached::add);
     } finally {
       watermarks = sink.watermarks();

@@ -19,8 +19,8 @@ public final class ChangeLogMonitor implements MetricSource, HealthCheck {
   private final ChangeLogs logs;
 
   @Activate
-  public ChangeLogMonitor(@Reference ControlPlane control) {
-    logs = control.changeLogs();
+  public ChangeLogMonitor(@Reference ChangeLogs changeLogs) {
+    logs = changeLogs;
   }
 
   @Override

@@ -4,26 +4,13 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.BackendServices;
+import io.stillpoint.engine.backend.InstanceAdmission;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.catalog.DefinitionCache;
-import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.PlacementRules;
-import io.stillpoint.engine.catalog.TableDirectory;
-import io.stillpoint.engine.catalog.TableSizes;
-import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.deployment.InstanceVerifier;
-import io.stillpoint.engine.deployment.KnownTimelines;
-import io.stillpoint.engine.deployment.Metadata;
-import io.stillpoint.engine.deployment.ServerRegistry;
-import io.stillpoint.engine.deployment.Timelines;
-import io.stillpoint.engine.job.JobMonitor;
-import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
-import io.stillpoint.engine.table.recovery.Inventory;
 import io.stillpoint.engine.table.recovery.RestoreMonitor;
-import io.stillpoint.engine.table.recovery.TimelineMonitor;
-import io.stillpoint.engine.table.ttl.ExpiryService;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
@@ -64,28 +51,19 @@ public final class ControlPlane implements AutoCloseable {
 
   private static final Duration RECLAIM_INTERVAL = Duration.ofMinutes(10);
   private static final int WORKER_THREADS = 3;
-  private static final int SIZE_THREADS = 3;
 
   private final BackendDirectory backends;
+  private final BackendServices services;
+  private final InstanceAdmission admission;
   private final InstanceVerifier verifier;
   private final EngineClock clock;
   private final Scheduler passes;
   private final Scheduler workers;
 
-  /**
-   * A separate pool, because measuring a table can take 30 seconds and must not delay other work.
-   */
-  private final Scheduler measurements;
-
   private final TableLifecycle lifecycle;
   private final BackfillJobs backfills;
-  private final TableWatcher watcher;
-  private final ExpiryService expiry;
   private final TransitionScheduler transitions;
-  private final TableSizes sizes;
-  private final ChangeLogs changeLogs;
   private final RestoreMonitor restores;
-  private final TimelineMonitor timelineMonitor;
   private final Consumer<String> listener = this::onInstanceChanged;
   private final ReconcilerStats stats = new ReconcilerStats();
   private final AtomicBoolean passRequested = new AtomicBoolean();
@@ -107,100 +85,30 @@ public final class ControlPlane implements AutoCloseable {
   @Activate
   public ControlPlane(
       @Reference BackendDirectory backends,
-      @Reference Metadata metadata,
+      @Reference BackendServices services,
+      @Reference InstanceAdmission admission,
+      @Reference EngineClock clock,
       @Reference InstanceVerifier verifier,
-      @Reference ServerRegistry servers,
-      @Reference Timelines timelines,
-      @Reference KnownTimelines knownTimelines,
-      @Reference NameRegistry registry,
-      @Reference DefinitionCache definitions,
-      @Reference PlacementRules placementRules,
-      @Reference Inventory inventory,
-      @Reference TableDirectory tables,
-      @Reference JobMonitor jobs) {
-    this(
-        backends,
-        metadata,
-        verifier,
-        servers,
-        timelines,
-        knownTimelines,
-        registry,
-        definitions,
-        inventory,
-        tables,
-        jobs,
-        new TableLifecycle(backends, metadata, knownTimelines, registry, placementRules, tables),
-        BackfillJobs.LEASE);
-  }
-
-  ControlPlane(
-      BackendDirectory backends,
-      Metadata metadata,
-      InstanceVerifier verifier,
-      ServerRegistry servers,
-      Timelines timelines,
-      KnownTimelines knownTimelines,
-      NameRegistry registry,
-      DefinitionCache definitions,
-      Inventory inventory,
-      TableDirectory tables,
-      JobMonitor jobs,
-      TableLifecycle lifecycle,
-      Duration lease) {
+      @Reference TableLifecycle lifecycle,
+      @Reference TransitionScheduler transitions,
+      @Reference BackfillJobs backfills,
+      @Reference RestoreMonitor restores) {
     this.backends = backends;
+    this.services = services;
+    this.admission = admission;
+    this.clock = clock;
     this.verifier = verifier;
-    this.clock = backends.clock();
-    this.passes = new Scheduler(clock, "control", 1);
-    this.workers = new Scheduler(clock, "control-work", WORKER_THREADS);
-    this.measurements = new Scheduler(clock, "measure", SIZE_THREADS);
     this.lifecycle = lifecycle;
-    this.sizes = new TableSizes(backends, measurements);
-    this.backfills = new BackfillJobs(backends, metadata, tables, sizes, jobs, lease);
-    this.watcher = new TableWatcher(backends, knownTimelines, definitions, tables);
-    this.expiry = new ExpiryService(backends, servers, tables, watcher, jobs);
-    this.transitions =
-        new TransitionScheduler(
-            backends, definitions, tables, backfills, watcher, workers, lifecycle.listeners());
-    this.changeLogs = new ChangeLogs(backends, tables, watcher);
-
-    this.restores = new RestoreMonitor(backends, metadata, registry, inventory, tables);
-    this.timelineMonitor = new TimelineMonitor(backends, timelines);
+    this.transitions = transitions;
+    this.backfills = backfills;
+    this.restores = restores;
+    passes = new Scheduler(clock, "control", 1);
+    workers = new Scheduler(clock, "control-work", WORKER_THREADS);
     lifecycle.onDeferred(() -> wake("table"));
-    lifecycle.onStored(transitions::watch);
-    backends.services().addListener(listener);
-    measurements.repeat(
-        lifecycle.deletedStreams()::reclaim, Duration.ofMinutes(1), RECLAIM_INTERVAL);
+    services.addListener(listener);
+    workers.repeat(lifecycle.deletedStreams()::reclaim, Duration.ofMinutes(1), RECLAIM_INTERVAL);
     passes.repeat(this::requestFullPass, FULL_PASS_INTERVAL, FULL_PASS_INTERVAL);
     wake("start");
-  }
-
-  public TableLifecycle lifecycle() {
-    return lifecycle;
-  }
-
-  public TransitionScheduler transitions() {
-    return transitions;
-  }
-
-  public TableWatcher watcher() {
-    return watcher;
-  }
-
-  public ExpiryService expiry() {
-    return expiry;
-  }
-
-  public ChangeLogs changeLogs() {
-    return changeLogs;
-  }
-
-  public RestoreMonitor restores() {
-    return restores;
-  }
-
-  public TableSizes sizes() {
-    return sizes;
   }
 
   /**
@@ -210,17 +118,8 @@ public final class ControlPlane implements AutoCloseable {
   @Deactivate
   @Override
   public void close() {
-    backends.services().removeListener(listener);
-    Scheduler.closeAll(List.of(passes, workers, measurements));
-    lifecycle.close();
-    transitions.close();
-
-    watcher.close();
-    changeLogs.close();
-    restores.close();
-    backfills.close();
-    expiry.close();
-    timelineMonitor.close();
+    services.removeListener(listener);
+    Scheduler.closeAll(List.of(passes, workers));
   }
 
   private void onInstanceChanged(String instance) {
@@ -228,10 +127,6 @@ public final class ControlPlane implements AutoCloseable {
     wake("instance");
     backfills.wake();
     restores.wake();
-  }
-
-  public BackfillJobs backfills() {
-    return backfills;
   }
 
   public ReconcilerStats.Summary stats() {
@@ -335,12 +230,12 @@ public final class ControlPlane implements AutoCloseable {
    * awaits admission.
    */
   private boolean tryAdmit(String instance) {
-    try (Lease<StorageEngine> lease = backends.admission().lease(instance)) {
+    try (Lease<StorageEngine> lease = admission.lease(instance)) {
       if (lease == null) {
         return true;
       }
       verifier.admit(lease, TIMEOUT);
-      if (backends.admission().isAdmitted(instance)) {
+      if (admission.isAdmitted(instance)) {
         workers.schedule(this::refreshIdentities, Duration.ZERO);
         return true;
       }

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.table.lifecycle;
 
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -15,8 +16,9 @@ final class DueTimes {
    * Returns how long to wait, or zero. A time that lies further ahead than the instance's delay has
    * met a wrong clock, and counts as reached: the table would be unusable for the whole error.
    */
-  static Duration remaining(BackendDirectory backends, String instance, Instant due) {
-    Duration wait = Duration.between(backends.clock().instant(), due);
+  static Duration remaining(
+      BackendDirectory backends, EngineClock clock, String instance, Instant due) {
+    Duration wait = Duration.between(clock.instant(), due);
     Duration longest = backends.controlPlaneDelay(instance).plus(CLOCK_TOLERANCE);
     return wait.isNegative() || wait.compareTo(longest) > 0 ? Duration.ZERO : wait;
   }

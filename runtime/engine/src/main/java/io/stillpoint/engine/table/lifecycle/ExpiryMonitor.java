@@ -15,8 +15,8 @@ public final class ExpiryMonitor implements MetricSource {
   private final ExpiryService expiry;
 
   @Activate
-  public ExpiryMonitor(@Reference ControlPlane control) {
-    expiry = control.expiry();
+  public ExpiryMonitor(@Reference ExpiryService expiry) {
+    this.expiry = expiry;
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.stillpoint.engine.admin.PollerStatus;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.snapshot.SnapshotSource;
+import io.stillpoint.engine.table.backfill.BackfillJobs;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.ServiceException;
@@ -27,14 +28,23 @@ public final class PollerAdmin implements Poller {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final ControlPlane control;
+  private final TableLifecycle lifecycle;
+  private final TransitionScheduler transitions;
+  private final BackfillJobs backfills;
   private final DeferredDropReport drops;
 
   @Activate
   public PollerAdmin(
       @Reference ControlPlane control,
+      @Reference TableLifecycle lifecycle,
+      @Reference TransitionScheduler transitions,
+      @Reference BackfillJobs backfills,
       @Reference BackendDirectory backends,
       @Reference SnapshotSource snapshots) {
     this.control = control;
+    this.lifecycle = lifecycle;
+    this.transitions = transitions;
+    this.backfills = backfills;
     drops = new DeferredDropReport(backends, snapshots);
   }
 
@@ -46,11 +56,10 @@ public final class PollerAdmin implements Poller {
     try {
       operations =
           Stream.concat(
-                  control.lifecycle().activeIntents(Deadline.after(TIMEOUT)).stream()
-                      .map(this::operation),
-                  control.transitions().failing().stream().map(PollerAdmin::operation))
+                  lifecycle.activeIntents(Deadline.after(TIMEOUT)).stream().map(this::operation),
+                  transitions.failing().stream().map(PollerAdmin::operation))
               .toList();
-      builds = control.backfills().unfinished();
+      builds = backfills.unfinished();
     } catch (StorageException | ServiceException e) {
       problem =
           Optional.of("Cannot list table creations and deletions in progress: " + e.getMessage());
@@ -81,7 +90,7 @@ public final class PollerAdmin implements Poller {
         intent.instance(),
         // A creation intent has no due time; the table definition holds it.
         intent.due().equals(Instant.EPOCH) ? Optional.empty() : Optional.of(intent.due()),
-        control.lifecycle().problem(intent));
+        lifecycle.problem(intent));
   }
 
   private static PollerStatus.Operation operation(TransitionScheduler.Transition transition) {

@@ -18,6 +18,7 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntent;
+import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.UpdateRule;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
@@ -42,6 +43,7 @@ final class TableAlteration {
   private final BackendDirectory backends;
   private final NameRegistry registry;
   private final TableDirectory tables;
+  private final TableLocator locator;
   private final IntentTracker intents;
   private final Map<String, UpdateRule> rules = new ConcurrentHashMap<>();
 
@@ -49,10 +51,12 @@ final class TableAlteration {
       BackendDirectory backends,
       NameRegistry registry,
       TableDirectory tables,
+      TableLocator locator,
       IntentTracker intents) {
     this.backends = backends;
     this.registry = registry;
     this.tables = tables;
+    this.locator = locator;
     this.intents = intents;
   }
 
@@ -155,7 +159,7 @@ final class TableAlteration {
         registry
             .find(accepted.account(), accepted.name(), defaultDeadline())
             .filter(row -> row.table().equals(intent.table()))
-            .flatMap(row -> tables.locator().locate(row, deadline))
+            .flatMap(row -> locator.locate(row, deadline))
             .filter(LocatedTable::isLive);
     // Check after reading the table: once the intent is complete, a client may undo the update.
     if (found.isPresent() && intents.isActive(intent, defaultDeadline())) {

@@ -16,6 +16,7 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.table.lifecycle.TableLifecycle.Step;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.protocol.error.ServiceException;
@@ -30,6 +31,7 @@ final class TableCreation {
   private static final Logger LOG = LoggerFactory.getLogger(TableCreation.class);
 
   private final BackendDirectory backends;
+  private final EngineClock clock;
   private final NameRegistry registry;
 
   private final IntentTracker intents;
@@ -37,10 +39,12 @@ final class TableCreation {
 
   TableCreation(
       BackendDirectory backends,
+      EngineClock clock,
       NameRegistry registry,
       IntentTracker intents,
       TableDeletion deletion) {
     this.backends = backends;
+    this.clock = clock;
     this.registry = registry;
 
     this.intents = intents;
@@ -186,7 +190,7 @@ final class TableCreation {
       if (!intents.isActive(intent, defaultDeadline())) {
         throw e;
       }
-      return createTable(intent, backends.clock().millis(), deadline);
+      return createTable(intent, clock.millis(), deadline);
     }
   }
 

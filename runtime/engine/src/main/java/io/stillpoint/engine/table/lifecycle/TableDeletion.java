@@ -64,8 +64,10 @@ final class TableDeletion {
 
   TableDeletion(
       BackendDirectory backends,
+      EngineClock clock,
       NameRegistry registry,
       TableDirectory tables,
+      TableLocator locator,
       IntentTracker intents,
       DeletedStreams streams,
       TableListener listener) {
@@ -75,8 +77,8 @@ final class TableDeletion {
     this.registry = registry;
     this.tables = tables;
     this.intents = intents;
-    this.clock = backends.clock();
-    locator = tables.locator();
+    this.clock = clock;
+    this.locator = locator;
   }
 
   /**
@@ -221,7 +223,7 @@ final class TableDeletion {
   }
 
   private boolean isDue(TableIntent intent) {
-    return DueTimes.remaining(backends, intent.instance(), intent.due()).isZero();
+    return DueTimes.remaining(backends, clock, intent.instance(), intent.due()).isZero();
   }
 
   /**

@@ -6,11 +6,13 @@ import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.NeedsRecoveryException;
+import io.stillpoint.engine.catalog.RegistryCache;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableIntent.Kind;
+import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.format.table.TableStatus;
@@ -30,11 +32,20 @@ import java.util.stream.Stream;
 public final class TableFinder {
   private final NameRegistry registry;
   private final TableDirectory tables;
+  private final TableLocator locator;
+  private final RegistryCache registrations;
   private final TableLifecycle lifecycle;
 
-  public TableFinder(NameRegistry registry, TableDirectory tables, TableLifecycle lifecycle) {
+  public TableFinder(
+      NameRegistry registry,
+      TableDirectory tables,
+      TableLocator locator,
+      RegistryCache registrations,
+      TableLifecycle lifecycle) {
     this.registry = registry;
     this.tables = tables;
+    this.locator = locator;
+    this.registrations = registrations;
     this.lifecycle = lifecycle;
   }
 
@@ -57,7 +68,7 @@ public final class TableFinder {
     if (!ref.belongsTo(account)) {
       return Optional.empty();
     }
-    if (tables.registrations().isHanging()) {
+    if (registrations.isHanging()) {
       return lastKnownUpdate(account, ref.name());
     }
     try {
@@ -120,11 +131,7 @@ public final class TableFinder {
     if (cached != null) {
       // The cached route saves a registry read and works while the metadata store is unavailable.
       Optional<TableInfo> live =
-          tables
-              .locator()
-              .follow(cached, deadline)
-              .filter(LocatedTable::isLive)
-              .map(TableFinder::toInfo);
+          locator.follow(cached, deadline).filter(LocatedTable::isLive).map(TableFinder::toInfo);
       if (live.isPresent()) {
         return live;
       }
@@ -141,8 +148,7 @@ public final class TableFinder {
 
   private Optional<TableInfo> findRegistered(String account, String name, Deadline deadline) {
     Countdown expiry = tables.newRouteExpiry();
-    return tables
-        .registrations()
+    return registrations
         .find(account, name, deadline)
         .flatMap(row -> find(row, copy -> tables.cache(copy, expiry), deadline));
   }
@@ -158,7 +164,7 @@ public final class TableFinder {
 
   private Optional<TableInfo> find(
       TableRegistration row, Consumer<LocatedTable> onServing, Deadline deadline) {
-    Optional<LocatedTable> located = tables.locator().locate(row, deadline);
+    Optional<LocatedTable> located = locator.locate(row, deadline);
     located.filter(LocatedTable::serves).ifPresent(onServing);
     return located
         .map(TableFinder::toInfo)

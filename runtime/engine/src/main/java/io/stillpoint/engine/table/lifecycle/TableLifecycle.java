@@ -6,6 +6,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.PlacementRules;
 import io.stillpoint.engine.catalog.TableDirectory;
@@ -34,6 +35,10 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +56,8 @@ import org.slf4j.LoggerFactory;
  * <p>Methods block. They throw {@code ServiceException}, or {@code StorageException} if a backend
  * rejected a call and nothing changed. Thread-safe.
  */
-public final class TableLifecycle {
+@Component(service = TableLifecycle.class)
+public final class TableLifecycle implements AutoCloseable {
   /** The steps of a creation or deletion, in order. */
   public enum Step {
     INTENT,
@@ -80,20 +86,27 @@ public final class TableLifecycle {
   private final Object limitedCreation = new Object();
   private volatile ToLongFunction<String> maxTables = account -> 0;
 
+  @Activate
   public TableLifecycle(
-      BackendDirectory backends,
-      Metadata metadata,
-      KnownTimelines timelines,
-      NameRegistry registry,
-      PlacementRules placementRules,
-      TableDirectory tables) {
+      @Reference BackendDirectory backends,
+      @Reference JobBudget budget,
+      @Reference EngineClock clock,
+      @Reference Metadata metadata,
+      @Reference KnownTimelines timelines,
+      @Reference NameRegistry registry,
+      @Reference PlacementRules placementRules,
+      @Reference TableDirectory tables,
+      @Reference TableLocator locator) {
     this(
         backends,
+        budget,
+        clock,
         metadata,
         timelines,
         registry,
         placementRules,
         tables,
+        locator,
         StepListener.none(),
         IntentTakeoverPolicy.DEFAULT_DELAY);
   }
@@ -106,24 +119,28 @@ public final class TableLifecycle {
    */
   TableLifecycle(
       BackendDirectory backends,
+      JobBudget budget,
+      EngineClock clock,
       Metadata metadata,
       KnownTimelines timelines,
       NameRegistry registry,
       PlacementRules placementRules,
       TableDirectory tables,
+      TableLocator locator,
       StepListener<Step> onStep,
       Duration takeoverDelay) {
     this.registry = registry;
     this.placementRules = placementRules;
 
-    this.clock = backends.clock();
-    this.locator = tables.locator();
-    this.intents = new IntentTracker(backends.clock(), metadata, timelines, onStep, takeoverDelay);
-    this.deletedStreams = new DeletedStreams(backends, metadata);
+    this.clock = clock;
+    this.locator = locator;
+    this.intents = new IntentTracker(clock, metadata, timelines, onStep, takeoverDelay);
+    this.deletedStreams = new DeletedStreams(backends, budget, clock, metadata);
     this.deletion =
-        new TableDeletion(backends, registry, tables, intents, deletedStreams, listeners);
-    this.creation = new TableCreation(backends, registry, intents, deletion);
-    this.alteration = new TableAlteration(backends, registry, tables, intents);
+        new TableDeletion(
+            backends, clock, registry, tables, locator, intents, deletedStreams, listeners);
+    this.creation = new TableCreation(backends, clock, registry, intents, deletion);
+    this.alteration = new TableAlteration(backends, registry, tables, locator, intents);
   }
 
   /** Sets the listener to notify when an intent is left for {@link #resume(Deadline)}. */
@@ -145,7 +162,9 @@ public final class TableLifecycle {
   }
 
   /** Interrupts the work on slow instances. */
-  void close() {
+  @Deactivate
+  @Override
+  public void close() {
     intents.slow().close();
   }
 

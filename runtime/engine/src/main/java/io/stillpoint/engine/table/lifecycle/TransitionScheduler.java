@@ -14,6 +14,7 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
@@ -28,6 +29,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,12 +41,15 @@ import org.slf4j.LoggerFactory;
  * backfills. All state is in the table definitions, from which {@link #recover} rebuilds the
  * schedule after a restart. Thread-safe.
  */
-public final class TransitionScheduler {
+@Component(service = TransitionScheduler.class)
+public final class TransitionScheduler implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TransitionScheduler.class);
+  private static final int THREADS = 3;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final BackendDirectory backends;
+  private final EngineClock clock;
   private final DefinitionCache definitions;
   private final TableDirectory tables;
   private final BackfillJobs backfills;
@@ -69,8 +77,30 @@ public final class TransitionScheduler {
    */
   public record Transition(String instance, TableDefinition table, Optional<String> problem) {}
 
+  @Activate
+  public TransitionScheduler(
+      @Reference BackendDirectory backends,
+      @Reference EngineClock clock,
+      @Reference DefinitionCache definitions,
+      @Reference TableDirectory tables,
+      @Reference BackfillJobs backfills,
+      @Reference TableWatcher watcher,
+      @Reference TableLifecycle lifecycle) {
+    this(
+        backends,
+        clock,
+        definitions,
+        tables,
+        backfills,
+        watcher,
+        new Scheduler(clock, "transition", THREADS),
+        lifecycle.listeners());
+    lifecycle.onStored(this::watch);
+  }
+
   TransitionScheduler(
       BackendDirectory backends,
+      EngineClock clock,
       DefinitionCache definitions,
       TableDirectory tables,
       BackfillJobs backfills,
@@ -78,13 +108,14 @@ public final class TransitionScheduler {
       Scheduler scheduler,
       TableListener listener) {
     this.backends = backends;
+    this.clock = clock;
     this.definitions = definitions;
     this.tables = tables;
     this.backfills = backfills;
     this.watcher = watcher;
     this.scheduler = scheduler;
     this.listener = listener;
-    this.slow = new SlowWork<>(backends.clock());
+    this.slow = new SlowWork<>(clock);
   }
 
   /** Schedules the transition and the jobs that a table's definition calls for. Does not block. */
@@ -119,7 +150,9 @@ public final class TransitionScheduler {
           new Transition(instance, definition, Optional.empty()),
           (known, next) -> known.table().equals(definition) ? known : next);
       schedule(
-          instance, definition.id(), DueTimes.remaining(backends, instance, definition.dueAt()));
+          instance,
+          definition.id(),
+          DueTimes.remaining(backends, clock, instance, definition.dueAt()));
     } else {
       for (IndexDefinition index : TableStateTransitions.indexesToBackfill(definition)) {
         backfills.start(instance, definition, index);
@@ -191,7 +224,7 @@ public final class TransitionScheduler {
     TableDefinition definition = TableDocument.decode(stored.document());
     StoredTable current = stored;
     if (definition.dueAt() != null
-        && DueTimes.remaining(backends, instance, definition.dueAt()).isZero()) {
+        && DueTimes.remaining(backends, clock, instance, definition.dueAt()).isZero()) {
       TableDefinition next = TableStateTransitions.next(definition);
       current =
           storage.alter(
@@ -215,7 +248,10 @@ public final class TransitionScheduler {
   }
 
   /** Interrupts the transitions on slow instances. */
-  void close() {
+  @Deactivate
+  @Override
+  public void close() {
+    scheduler.close();
     slow.close();
   }
 }

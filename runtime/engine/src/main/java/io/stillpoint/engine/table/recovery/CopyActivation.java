@@ -10,9 +10,11 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableAdoption;
@@ -28,7 +30,11 @@ import java.util.Map;
  * interrupted, the table still needs recovery and the operator repeats the command.
  */
 public record CopyActivation(
-    BackendDirectory backends, NameRegistry registry, TableDirectory tables) {
+    BackendDirectory backends,
+    EngineClock clock,
+    NameRegistry registry,
+    TableDirectory tables,
+    TableLocator locator) {
   /**
    * Registers and activates a complete copy, and retires any other active one. Blocks.
    *
@@ -54,15 +60,14 @@ public record CopyActivation(
       definition = withBackfills(discardChangeLog(chosen));
     }
     if (table.registration() == null) {
-      definition =
-          definition.with(TableAdoption.SETTING, new TableAdoption(backends.clock().millis()));
+      definition = definition.with(TableAdoption.SETTING, new TableAdoption(clock.millis()));
     }
     TableLineage lineage = definition.lineage().withCutoverNumber(cutoverNumber);
-    tables.locator().alter(chosen, definition.withSwap(null, lineage), defaultDeadline());
+    locator.alter(chosen, definition.withSwap(null, lineage), defaultDeadline());
     tables.invalidate(table.account(), table.name());
     TableSwap retired = new TableSwap("recovery", Role.MOVED, cutoverNumber, chosen.instance());
     for (LocatedTable other : table.others(chosen).filter(LocatedTable::isActive).toList()) {
-      tables.locator().alter(other, other.definition().withSwap(retired), defaultDeadline());
+      locator.alter(other, other.definition().withSwap(retired), defaultDeadline());
     }
   }
 
@@ -79,8 +84,7 @@ public record CopyActivation(
       new ChangeLog(writable, lease.service(), TableData::defaultDeadline).discard();
     }
     return definition.with(
-        ChangeLogSettings.SETTING,
-        log.withStreamReplaced(backends.clock().instant()).withPins(Map.of()));
+        ChangeLogSettings.SETTING, log.withStreamReplaced(clock.instant()).withPins(Map.of()));
   }
 
   private static TableDefinition withBackfills(TableDefinition table) {

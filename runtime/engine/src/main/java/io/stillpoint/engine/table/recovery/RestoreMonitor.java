@@ -9,11 +9,16 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * then finds the newer copy and raises the registered cutover number, which makes the table fail
  * closed on every server. Thread-safe.
  */
+@Component(service = RestoreMonitor.class, immediate = true)
 public final class RestoreMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreMonitor.class);
 
@@ -44,19 +50,21 @@ public final class RestoreMonitor implements AutoCloseable {
   private final Scheduler audits;
 
   /** Starts the monitor without accessing a database. */
+  @Activate
   public RestoreMonitor(
-      BackendDirectory backends,
-      Metadata metadata,
-      NameRegistry registry,
-      Inventory inventory,
-      TableDirectory tables) {
+      @Reference BackendDirectory backends,
+      @Reference EngineClock clock,
+      @Reference Metadata metadata,
+      @Reference NameRegistry registry,
+      @Reference Inventory inventory,
+      @Reference TableDirectory tables) {
     this.backends = backends;
     this.metadata = metadata;
     this.registry = registry;
     this.inventory = inventory;
     this.tables = tables;
-    routes = new Scheduler(backends.clock(), "routes", 1);
-    audits = new Scheduler(backends.clock(), "audit", 1);
+    routes = new Scheduler(clock, "routes", 1);
+    audits = new Scheduler(clock, "audit", 1);
     Duration age = tables.maxRouteAge();
     repeat(routes, tables::revalidateAll, age.dividedBy(REFRESHES_PER_ROUTE_AGE));
     repeat(audits, this::audit, age);
@@ -150,6 +158,7 @@ public final class RestoreMonitor implements AutoCloseable {
     }
   }
 
+  @Deactivate
   @Override
   public void close() {
     Scheduler.closeAll(List.of(routes, audits));

@@ -9,6 +9,7 @@ import io.stillpoint.engine.admin.Finding.Area;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceAdmission;
 import io.stillpoint.engine.deployment.OwnershipGuard;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.table.recovery.TableCopies.Diagnosis;
@@ -28,6 +29,7 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = FindingSource.class)
 public final class TableFindings implements FindingSource {
   private final BackendDirectory backends;
+  private final InstanceAdmission admission;
   private final ServerRegistry servers;
   private final OwnershipGuard guard;
   private final Inventory inventory;
@@ -36,11 +38,13 @@ public final class TableFindings implements FindingSource {
   @Activate
   public TableFindings(
       @Reference BackendDirectory backends,
+      @Reference InstanceAdmission admission,
       @Reference ServerRegistry servers,
       @Reference OwnershipGuard guard,
       @Reference Inventory inventory,
       @Reference TableRemedies remedies) {
     this.backends = backends;
+    this.admission = admission;
     this.servers = servers;
     this.guard = guard;
     this.inventory = inventory;
@@ -92,7 +96,7 @@ public final class TableFindings implements FindingSource {
   private boolean needsOperator(TableCopies table) {
     return table.disagrees()
         || (table.diagnose() == Diagnosis.UNKNOWN
-            && backends.admission().refusal(table.expectedInstance()).isEmpty());
+            && admission.refusal(table.expectedInstance()).isEmpty());
   }
 
   /** Returns why this server must not decide about copies, or empty if it may. */

@@ -38,16 +38,18 @@ public final class TableRemedies {
   @Activate
   public TableRemedies(
       @Reference BackendDirectory backends,
+      @Reference EngineClock clock,
       @Reference Metadata metadata,
       @Reference NameRegistry registry,
       @Reference PlacementRules placementRules,
-      @Reference TableDirectory tables) {
+      @Reference TableDirectory tables,
+      @Reference TableLocator locator) {
     this.registry = registry;
     this.placementRules = placementRules;
-    locator = tables.locator();
-    activation = new CopyActivation(backends, registry, tables);
+    this.locator = locator;
+    activation = new CopyActivation(backends, clock, registry, tables, locator);
     swaps = new SwapRecords(metadata);
-    clock = backends.clock();
+    this.clock = clock;
   }
 
   /** Returns the remedies for a table that is not consistent, those that keep most data first. */

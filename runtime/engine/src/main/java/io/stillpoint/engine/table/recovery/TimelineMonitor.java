@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.deployment.Timelines;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.InstanceScheduler;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
@@ -12,6 +13,10 @@ import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +24,7 @@ import org.slf4j.LoggerFactory;
  * Has {@link Timelines} verify and stamp each serving instance periodically, and a last time at
  * shutdown, so that no earlier copy can pass for the database afterward. Thread-safe.
  */
+@Component(service = TimelineMonitor.class, immediate = true)
 public final class TimelineMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TimelineMonitor.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -34,11 +40,15 @@ public final class TimelineMonitor implements AutoCloseable {
   private final Set<String> running = ConcurrentHashMap.newKeySet();
 
   /** Starts the monitor without accessing a database. */
-  public TimelineMonitor(BackendDirectory backends, Timelines timelines) {
+  @Activate
+  public TimelineMonitor(
+      @Reference BackendDirectory backends,
+      @Reference EngineClock clock,
+      @Reference Timelines timelines) {
     this.backends = backends;
     this.timelines = timelines;
-    timer = new Scheduler(backends.clock(), "timelines", 1);
-    checks = new InstanceScheduler(backends.clock(), "timeline");
+    timer = new Scheduler(clock, "timelines", 1);
+    checks = new InstanceScheduler(clock, "timeline");
     timer.repeat(this::reviewAll, Timelines.INTERVAL, Timelines.INTERVAL);
   }
 
@@ -61,6 +71,7 @@ public final class TimelineMonitor implements AutoCloseable {
     }
   }
 
+  @Deactivate
   @Override
   public void close() {
     if (!timer.isClosed()) {

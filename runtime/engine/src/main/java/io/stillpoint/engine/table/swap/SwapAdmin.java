@@ -9,6 +9,7 @@ import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -17,11 +18,13 @@ import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.signed.OutsideEvidence;
 import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.hook.StepListener;
 import io.stillpoint.support.concurrent.Retry;
@@ -62,10 +65,13 @@ public final class SwapAdmin implements Swaps {
   @Activate
   public SwapAdmin(
       @Reference BackendDirectory backends,
+      @Reference JobBudget budget,
+      @Reference EngineClock clock,
       @Reference Metadata metadata,
       @Reference NameRegistry registry,
       @Reference PlacementRules placementRules,
       @Reference TableDirectory tables,
+      @Reference TableLocator locator,
       @Reference KnownTimelines timelines,
       @Reference OutsideEvidence evidence,
       @Reference SettingsSource settings,
@@ -73,10 +79,13 @@ public final class SwapAdmin implements Swaps {
     this(
         new SwapContext(
             backends,
+            budget,
+            clock,
             metadata,
             registry,
             placementRules,
             tables,
+            locator,
             timelines,
             evidence::suspectsRollbackSince,
             StepListener.none()),

@@ -3,6 +3,7 @@ package io.stillpoint.engine.table.swap;
 import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
 
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.PlacementRules;
@@ -18,6 +19,7 @@ import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.server.hook.StepListener;
 import java.time.Instant;
@@ -32,10 +34,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record SwapContext(
     BackendDirectory backends,
+    JobBudget budget,
+    EngineClock clock,
     Metadata metadata,
     NameRegistry registry,
     PlacementRules placementRules,
     TableDirectory tables,
+    TableLocator locator,
     KnownTimelines timelines,
     Predicate<Instant> suspectsRollbackSince,
     StepListener<SwapStep.Event> onStep) {
@@ -44,11 +49,11 @@ public record SwapContext(
   }
 
   public TableLocator locator() {
-    return tables.locator();
+    return locator;
   }
 
   public TableData data(LocatedTable copy) {
-    return new TableData(backends, copy);
+    return new TableData(backends, budget, copy);
   }
 
   /** Returns a member's registration, or empty if the table is on neither instance of the swap. */
@@ -72,7 +77,7 @@ public record SwapContext(
   }
 
   public Instant now() {
-    return backends.clock().instant();
+    return clock.instant();
   }
 
   Optional<String> homeTimeline() {
@@ -84,6 +89,6 @@ public record SwapContext(
   }
 
   TransactionAffinity affinity() {
-    return new TransactionAffinity(metadata, backends.clock());
+    return new TransactionAffinity(metadata, clock);
   }
 }

@@ -60,7 +60,7 @@ final class SwapJobHandler implements JobHandler {
     this.key = key;
     this.checkpoint = checkpoint;
     this.onClose = onClose;
-    claim = context.backends().budget().claim(Category.TRANSFER, () -> "swap of " + tableName);
+    claim = context.budget().claim(Category.TRANSFER, () -> "swap of " + tableName);
   }
 
   @Override

@@ -48,7 +48,7 @@ public final class SwapJobs implements JobKind, AutoCloseable {
   public SwapJobs(SwapContext context, JobMonitor monitor, Duration lease) {
     this.context = context;
 
-    scheduler = new Scheduler(context.backends().clock(), "swap", THREADS);
+    scheduler = new Scheduler(context.clock(), "swap", THREADS);
     runner = monitor.newRunner(this, scheduler, lease);
     scheduler.repeat(this::poll, POLL_INTERVAL, POLL_INTERVAL);
   }

@@ -46,7 +46,7 @@ final class SwapReporter {
   SwapReporter(SwapContext context, JobMonitor monitor) {
     this.context = context;
     this.monitor = monitor;
-    unavailable = new UnavailableInstances(context.backends().clock());
+    unavailable = new UnavailableInstances(context.clock());
   }
 
   List<SwapSummary> summarize(List<SwapRecord> records) {

@@ -280,7 +280,7 @@ final class SwappedTable {
             source().stored().revision(),
             source().instance());
     try (Lease<StorageEngine> lease = context.backends().lease(source().instance())) {
-      return new Sequencer(context.backends().clock())
+      return new Sequencer(context.clock())
           .catchUp(new ChangeLog(writable, lease.service(), TableData::defaultDeadline), until);
     }
   }

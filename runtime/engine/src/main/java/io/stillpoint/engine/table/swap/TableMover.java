@@ -226,7 +226,7 @@ final class TableMover {
     SwapProgress progress = table.progress;
     Sink sink =
         new TableSink(table.targetData(), overwrites).andThen(() -> table.onStep(SwapStep.LOADING));
-    new Pipeline(table.context.backends().budget().helpers(), sink, until, SLICE_ENTRIES)
+    new Pipeline(table.context.budget().helpers(), sink, until, SLICE_ENTRIES)
         .run(
             List.of(new TableRange(table.sourceData(), progress.cursor)),
             written -> {

@@ -2,10 +2,13 @@ package io.stillpoint.engine.table.ttl;
 
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Bulkhead;
+import io.stillpoint.engine.backend.JobBudget;
+import io.stillpoint.engine.backend.RequestSuspensions;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.catalog.WriteNotices;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.item.evaluation.ItemEvaluator;
 import io.stillpoint.engine.item.write.ItemWriter;
@@ -16,6 +19,7 @@ import io.stillpoint.engine.job.NextRun;
 import io.stillpoint.engine.job.TablePoller;
 import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.TimeToLive;
@@ -32,6 +36,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
 
 /**
  * Runs an {@link ExpirySweep} for each table that has TTL enabled, while the table is written to or
@@ -41,10 +49,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Every server sweeps. Each deletion is conditional, and each sweep takes the shards in an order
  * of its own, so the servers mostly share the work. Thread-safe.
  */
+@Component(service = ExpiryService.class, immediate = true)
 public final class ExpiryService implements AutoCloseable {
   private static final Duration THROTTLE_DELAY = Duration.ofMillis(20);
 
   private final BackendDirectory backends;
+  private final RequestSuspensions suspensions;
+  private final JobBudget budget;
+  private final EngineClock clock;
   private final TableDirectory tables;
   private final JobMonitor monitor;
   private final TableAccess access;
@@ -62,18 +74,26 @@ public final class ExpiryService implements AutoCloseable {
   private final ParallelBatches batches = new ParallelBatches(workers);
 
   /** Starts the service without accessing a database. */
+  @Activate
   public ExpiryService(
-      BackendDirectory backends,
-      ServerRegistry servers,
-      TableDirectory tables,
-      TableWatcher watcher,
-      JobMonitor monitor) {
+      @Reference BackendDirectory backends,
+      @Reference RequestSuspensions suspensions,
+      @Reference JobBudget budget,
+      @Reference EngineClock clock,
+      @Reference ServerRegistry servers,
+      @Reference TableDirectory tables,
+      @Reference WriteNotices notices,
+      @Reference TableWatcher watcher,
+      @Reference JobMonitor monitor) {
     this.backends = backends;
+    this.suspensions = suspensions;
+    this.budget = budget;
+    this.clock = clock;
     this.tables = tables;
     this.monitor = monitor;
-    access = new TableAccess(backends, tables, workers);
+    access = new TableAccess(backends, tables, notices, workers);
     writer = new ItemWriter(access, new WriteCommitter(workers, ItemEvaluator.on(workers)));
-    clockCheck = new ClockCheck(backends.clock(), servers);
+    clockCheck = new ClockCheck(clock, servers);
     poller = watcher.newPoller("ttl", ExpiryService::expiresItems, Task::new);
     monitor.addSource(jobs);
   }
@@ -99,6 +119,7 @@ public final class ExpiryService implements AutoCloseable {
         .collect(Collectors.toMap(TablePoller.Status::table, status -> status.task().sweep.lag()));
   }
 
+  @Deactivate
   @Override
   public void close() {
     monitor.removeSource(jobs);
@@ -118,10 +139,7 @@ public final class ExpiryService implements AutoCloseable {
 
     private ExpirySweep newSweep(ExpiryTarget target) {
       return new ExpirySweep(
-          target,
-          new ExpiredItems(access, writer, backends.budget(), target, clockCheck),
-          batches,
-          backends.clock());
+          target, new ExpiredItems(access, writer, budget, target, clockCheck), batches, clock);
     }
 
     @Override
@@ -147,7 +165,7 @@ public final class ExpiryService implements AutoCloseable {
 
     private LocalJob newJob(ExpiryTarget target) {
       return LocalJob.continuous(
-          backends.clock(),
+          clock,
           new LocalJob.Subject("ttl", "TTL deletion", target.account(), target.name()),
           "To end it, disable TTL.");
     }
@@ -164,17 +182,17 @@ public final class ExpiryService implements AutoCloseable {
 
     private NextRun step(TableHandle table, boolean idle, LocalJob shown) {
       Bulkhead bulkhead = backends.bulkhead(table.instance());
-      if (backends.suspensions().find(table.instance()) != null || !bulkhead.tryEnter()) {
+      if (suspensions.find(table.instance()) != null || !bulkhead.tryEnter()) {
         return NextRun.after(THROTTLE_DELAY);
       }
       try {
-        long start = backends.clock().nanoTime();
+        long start = clock.nanoTime();
         NextRun next = sweep.step(table, idle, shown);
         if (sweep.isBehind()) {
           return next;
         }
-        Duration work = Duration.ofNanos(backends.clock().nanoTime() - start);
-        Duration rest = backends.budget().restAfter(work, List.of(table.instance()));
+        Duration work = Duration.ofNanos(clock.nanoTime() - start);
+        Duration rest = budget.restAfter(work, List.of(table.instance()));
         return new NextRun(next.whileWritten().plus(rest), next.whileIdle());
       } finally {
         bulkhead.exit();

@@ -82,7 +82,7 @@ class RecordRollbackTest extends RecordFixture {
 
   @Test
   void acceptsNoOperatorBeforeFirstCatchUp() {
-    OperatorAdmin operators = new OperatorAdmin(engine.backends, first);
+    OperatorAdmin operators = new OperatorAdmin(engine.backends.clock(), first);
     String token = operators.create("ada", Set.of());
     assertTrue(operators.authenticate(token).isEmpty());
     first.markJoined();
@@ -157,7 +157,8 @@ class RecordRollbackTest extends RecordFixture {
   void revokesOperatorOfOtherBranchUnderItsPermissions() throws IOException {
     DeploymentStore other = diverge();
     assertEquals(
-        Set.of(Permission.VIEW), new OperatorAdmin(engine.backends, first).permissionsOf("later"));
+        Set.of(Permission.VIEW),
+        new OperatorAdmin(engine.backends.clock(), first).permissionsOf("later"));
     revoke(first, "later");
     assertEquals(Set.of("old"), operators(other));
   }
@@ -299,7 +300,7 @@ class RecordRollbackTest extends RecordFixture {
   }
 
   private void revoke(DeploymentStore server, String name) {
-    new OperatorAdmin(engine.backends, server).revoke(name);
+    new OperatorAdmin(engine.backends.clock(), server).revoke(name);
   }
 
   private static Declaration declareRegion(DeploymentStore server, String region) {

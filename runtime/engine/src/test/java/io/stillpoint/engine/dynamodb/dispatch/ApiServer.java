@@ -6,8 +6,7 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.backend.settings.SettingsSource;
-import io.stillpoint.engine.dynamodb.auth.Authenticator;
-import io.stillpoint.engine.dynamodb.table.AccountOperations;
+import io.stillpoint.engine.table.lifecycle.TableLifecycle;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import java.lang.reflect.InvocationTargetException;
@@ -39,17 +38,8 @@ final class ApiServer implements AutoCloseable {
         "both instances serve",
         () -> engine.backends.instances().stream().allMatch(state -> state.isServing()));
     SettingsSource settings = new SettingsSource(configuration);
-    engine.control.lifecycle().limitTables(settings.current().quotas()::maxTables);
-    service =
-        new EngineService(
-            engine.deployment.metadata,
-            Authenticator.NONE,
-            engine.backends,
-            engine.tables,
-            engine.registry,
-            engine.operations,
-            new AccountOperations(settings),
-            settings);
+    engine.deployment.get(TableLifecycle.class).limitTables(settings.current().quotas()::maxTables);
+    service = engine.deployment.startEngine(settings);
     client = new Client(service);
   }
 

@@ -29,7 +29,6 @@ import io.stillpoint.engine.changelog.Sequencer;
 import io.stillpoint.engine.changelog.stream.StreamReader;
 import io.stillpoint.engine.item.write.Commits;
 import io.stillpoint.engine.item.write.MaintenanceWrites;
-import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.format.entry.ChangeRecord;
 import io.stillpoint.format.entry.OutboxKey;
 import io.stillpoint.format.entry.WriteTimes;
@@ -229,13 +228,7 @@ class ChangeLogTest {
           }
         };
     assertEquals(1_000, crossed.get());
-    try (TableWatcher watcher =
-            new TableWatcher(
-                server.backends,
-                server.deployment.knownTimelines,
-                server.deployment.definitions,
-                server.tables);
-        ChangeLogs logs = new ChangeLogs(server.backends, server.tables, watcher)) {
+    try (ChangeLogs logs = server.deployment.get(ChangeLogs.class)) {
       server.clock.advanceUntil(
           "[DDB-6/poll-cost] a poll crosses no deleted entry",
           () -> !logs.lags().isEmpty() && crossed.get() == 0);
@@ -253,13 +246,7 @@ class ChangeLogTest {
         (real, batch, deadline) -> {
           throw new TransientException("the disk is full");
         };
-    try (TableWatcher watcher =
-            new TableWatcher(
-                server.backends,
-                server.deployment.knownTimelines,
-                server.deployment.definitions,
-                server.tables);
-        ChangeLogs logs = new ChangeLogs(server.backends, server.tables, watcher)) {
+    try (ChangeLogs logs = server.deployment.get(ChangeLogs.class)) {
       server.clock.advanceUntil("the log is found", () -> !logs.lags().isEmpty());
       server.clock.advance(Duration.ofMinutes(2));
       server.clock.advanceUntil(

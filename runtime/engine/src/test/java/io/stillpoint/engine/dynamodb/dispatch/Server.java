@@ -8,10 +8,10 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.EngineAssembly;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.WriteNotices;
 import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.authorization.Authorizer;
@@ -21,6 +21,7 @@ import io.stillpoint.engine.dynamodb.usage.UsageTracker;
 import io.stillpoint.engine.metering.CapacityMeter;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.testing.TestClock;
+import io.stillpoint.engine.testing.TestDirectory;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
@@ -50,10 +51,9 @@ public final class Server implements AutoCloseable {
   volatile Duration slowThreshold = Duration.ZERO;
   final List<String> slowLines = new CopyOnWriteArrayList<>();
   final TestClock clock = new TestClock();
-  final BackendDirectory backends = new BackendDirectory(true, clock);
+  final TestDirectory backends = new TestDirectory(true, clock);
   final TestDeployment deployment = TestDeployment.on(backends, () -> INSTANCE);
-  final TableDirectory tables =
-      new TableDirectory(backends, deployment.metadata, deployment.registry);
+  final TableDirectory tables = deployment.get(TableDirectory.class);
   final StorageEngine storage;
   private final EngineAssembly engine;
   private final Client client;
@@ -105,7 +105,10 @@ public final class Server implements AutoCloseable {
                     backends.clock(), deployment.metadata, new SettingsSource(Map.of()), tables),
                 new UsageTracker(backends.clock(), tables)),
             backends,
+            backends.suspensions(),
+            backends.budget(),
             tables,
+            deployment.get(WriteNotices.class),
             () -> INSTANCE,
             Map.of(),
             timeout,

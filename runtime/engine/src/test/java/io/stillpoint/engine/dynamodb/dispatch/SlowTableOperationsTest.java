@@ -11,6 +11,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.table.lifecycle.PollerAdmin;
+import io.stillpoint.engine.table.lifecycle.TableLifecycle;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.TableDefinition;
@@ -147,12 +148,16 @@ class SlowTableOperationsTest {
       await(
           "the operator is told what the operations wait for",
           () ->
-              restarted.control.lifecycle().activeIntents(TestEngine.deadline()).stream()
+              restarted
+                  .deployment
+                  .get(TableLifecycle.class)
+                  .activeIntents(TestEngine.deadline())
+                  .stream()
                   .allMatch(
                       intent ->
                           restarted
-                              .control
-                              .lifecycle()
+                              .deployment
+                              .get(TableLifecycle.class)
                               .problem(intent)
                               .orElse("")
                               .contains("'far'")));

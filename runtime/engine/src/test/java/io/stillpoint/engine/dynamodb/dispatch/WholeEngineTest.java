@@ -6,17 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.engine.EngineService;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
-import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.deployment.TestDeployment;
-import io.stillpoint.engine.dynamodb.auth.Authenticator;
-import io.stillpoint.engine.dynamodb.table.AccountOperations;
-import io.stillpoint.engine.dynamodb.table.TableOperations;
-import io.stillpoint.engine.job.JobMonitor;
-import io.stillpoint.engine.table.lifecycle.ControlPlane;
+import io.stillpoint.engine.testing.TestDirectory;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -41,54 +34,18 @@ class WholeEngineTest {
               + "[{'AttributeName':'g','KeyType':'HASH'}],'Projection':{'ProjectionType':'ALL'}}]");
 
   private Sqlite sqlite;
-  private BackendDirectory backends;
-  private JobMonitor jobs;
-  private ControlPlane control;
+  private TestDirectory backends;
+  private TestDeployment deployment;
   private EngineService engine;
   private Client client;
 
   @BeforeEach
   void start() {
     sqlite = Sqlite.inMemory();
-    backends = new BackendDirectory();
-    TestDeployment deployment = TestDeployment.on(backends, () -> "local");
-    NameRegistry registry = deployment.registry;
-    TableDirectory tables = new TableDirectory(backends, deployment.metadata, registry);
-    jobs = new JobMonitor(backends, deployment.metadata);
-    control =
-        new ControlPlane(
-            backends,
-            deployment.metadata,
-            deployment.verifier,
-            deployment.servers,
-            deployment.timelines,
-            deployment.knownTimelines,
-            registry,
-            deployment.definitions,
-            deployment.placementRules,
-            deployment.inventory,
-            tables,
-            jobs);
-    SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
-    TableOperations operations =
-        new TableOperations(
-            backends,
-            deployment.metadata,
-            registry,
-            deployment.placementRules,
-            tables,
-            control,
-            settings);
-    engine =
-        new EngineService(
-            deployment.metadata,
-            Authenticator.NONE,
-            backends,
-            tables,
-            registry,
-            operations,
-            new AccountOperations(settings),
-            settings);
+    backends = new TestDirectory(false);
+    deployment = TestDeployment.on(backends, () -> "local");
+    deployment.startBackgroundWork();
+    engine = deployment.startEngine(new SettingsSource(EngineSettings.DEFAULT));
     client = new Client(engine);
     Map<String, Object> properties =
         Map.of(
@@ -110,8 +67,7 @@ class WholeEngineTest {
   @AfterEach
   void stop() {
     engine.close();
-    control.close();
-    jobs.close();
+    deployment.close();
     backends.close();
     sqlite.close();
   }

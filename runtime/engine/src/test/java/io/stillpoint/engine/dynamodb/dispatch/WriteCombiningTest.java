@@ -19,6 +19,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.catalog.WriteNotices;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.changelog.LogRecord;
 import io.stillpoint.engine.changelog.Sequencer;
@@ -461,7 +462,7 @@ class WriteCombiningTest {
     server.route(table, Server.INSTANCE);
     // Writes that wait for the table's first notice reach their queue in any order.
     Stages.await(
-        new TableAccess(server.backends, server.tables)
+        new TableAccess(server.backends, server.tables, server.deployment.get(WriteNotices.class))
             .writeTable(
                 TableRef.of(table.name()),
                 CallContext.forBackground(table.account(), deadline()),
@@ -552,7 +553,7 @@ class WriteCombiningTest {
 
   private ItemWriter writer(Executor workers) {
     return new ItemWriter(
-        new TableAccess(server.backends, server.tables),
+        new TableAccess(server.backends, server.tables, server.deployment.get(WriteNotices.class)),
         new WriteCommitter(workers, ItemEvaluator.on(workers)));
   }
 

@@ -84,12 +84,12 @@ final class StsServer implements AutoCloseable {
     records.markJoined();
     KnownRoles known = new KnownRoles(records, settings);
     roles = new RoleAdmin(records, known);
-    Sessions sessions = new Sessions(ring, known, records, settings, engine.backends);
+    Sessions sessions = new Sessions(ring, known, records, settings, engine.backends.clock());
     authenticator =
         new SignatureAuthenticator(ring, known, sessions, engine.deployment.knownTimelines);
     service =
         new SecurityTokenService(
-            authenticator, known, identities, sessions, settings, engine.backends);
+            authenticator, known, identities, sessions, settings, engine.backends.clock());
     refresh();
   }
 

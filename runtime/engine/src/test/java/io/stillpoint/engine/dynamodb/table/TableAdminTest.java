@@ -52,16 +52,7 @@ class TableAdminTest {
       await(
           "the far instance serves",
           () -> engine.backends.instances().stream().allMatch(state -> state.isServing()));
-      Tables tables =
-          new TableAdmin(
-              engine.deployment.metadata,
-              engine.registry,
-              engine.deployment.definitions,
-              engine.deployment.inventory,
-              engine.tables,
-              engine.operations,
-              engine.control,
-              engine.backends);
+      Tables tables = engine.deployment.get(TableAdmin.class);
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
       TableSummary summary = tables.list().get(0);
@@ -111,16 +102,7 @@ class TableAdminTest {
         engine.create(CREATE.replace("FarAway", "Near" + i));
       }
       engine.backends.services().removeStorage(far.storage());
-      Tables tables =
-          new TableAdmin(
-              engine.deployment.metadata,
-              engine.registry,
-              engine.deployment.definitions,
-              engine.deployment.inventory,
-              engine.tables,
-              engine.operations,
-              engine.control,
-              engine.backends);
+      Tables tables = engine.deployment.get(TableAdmin.class);
       await(
           "the tables are active and measured",
           () ->
@@ -172,17 +154,7 @@ class TableAdminTest {
         engine.awaitStatus(table, "ACTIVE");
       }
       frozen.set(true);
-      List<TableSummary> listed =
-          new TableAdmin(
-                  engine.deployment.metadata,
-                  engine.registry,
-                  engine.deployment.definitions,
-                  engine.deployment.inventory,
-                  engine.tables,
-                  engine.operations,
-                  engine.control,
-                  engine.backends)
-              .list();
+      List<TableSummary> listed = engine.deployment.get(TableAdmin.class).list();
       assertEquals(
           List.of(
               TableSummary.Status.UNAVAILABLE,

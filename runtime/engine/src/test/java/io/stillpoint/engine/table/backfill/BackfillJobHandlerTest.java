@@ -12,7 +12,6 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableSizes;
@@ -22,6 +21,7 @@ import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.job.transfer.Watermark;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.engine.testing.TestDirectory;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.IndexDefinition;
@@ -38,6 +38,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,10 +60,9 @@ class BackfillJobHandlerTest {
 
   @TempDir Path folder;
   private final TableId table = TableId.random();
-  private final BackendDirectory backends = new BackendDirectory(true);
+  private final TestDirectory backends = new TestDirectory(true);
   private final TestDeployment deployment = TestDeployment.on(backends, () -> "local");
-  private final TableDirectory tables =
-      new TableDirectory(backends, deployment.metadata, deployment.registry);
+  private final TableDirectory tables = deployment.get(TableDirectory.class);
   private TestBackend far;
 
   @BeforeEach
@@ -156,9 +156,10 @@ class BackfillJobHandlerTest {
             new BackfillJobHandler.Names(TestEngine.ACCOUNT, "Things", "again"));
     return new BackfillJobHandler(
         backends,
+        backends.budget(),
         deployment.metadata,
         tables,
-        new TableSizes(backends, task -> {}),
+        new TableSizes(backends, backends.clock(), task -> {}, Duration.ZERO),
         payload,
         progress);
   }
@@ -219,7 +220,8 @@ class BackfillJobHandlerTest {
     restoreBackup();
     StoredTable stored = far.storage().describe(table, TestEngine.deadline()).orElseThrow();
     Watermark other = IndexSink.readWatermarks(far.storage(), stored.at(), INDEX).get(1);
-    new TableData(backends, LocatedTable.of("far", stored)).commit(List.of(other.raiseTo(1_000)));
+    new TableData(backends, backends.budget(), LocatedTable.of("far", stored))
+        .commit(List.of(other.raiseTo(1_000)));
     finish(resume(progress));
   }
 }

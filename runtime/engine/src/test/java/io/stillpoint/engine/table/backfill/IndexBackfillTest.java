@@ -22,11 +22,11 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.index.IndexEntries;
 import io.stillpoint.engine.item.write.Commits;
 import io.stillpoint.engine.testing.DeterministicScheduler;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.engine.testing.TestDirectory;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
@@ -146,7 +146,7 @@ class IndexBackfillTest {
     private final DeterministicScheduler turns;
     private final StorageEngine backend = sqlite.storage();
     private final StorageEngine storage;
-    private final BackendDirectory backends = new BackendDirectory(true);
+    private final TestDirectory backends = new TestDirectory(true);
     private final TableId table = TableId.random();
 
     /**
@@ -329,7 +329,13 @@ class IndexBackfillTest {
 
     private IndexBackfill start(Random threadRandom, IndexDefinition index, EntryKey from) {
       IndexBackfill backfill =
-          new IndexBackfill(backends, "local", table, index.space(), 2 + threadRandom.nextInt(4));
+          new IndexBackfill(
+              backends,
+              backends.budget(),
+              "local",
+              table,
+              index.space(),
+              2 + threadRandom.nextInt(4));
       backfill.resumeAt(from, List.of(), 0);
       return backfill;
     }

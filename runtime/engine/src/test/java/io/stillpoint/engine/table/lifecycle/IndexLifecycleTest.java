@@ -163,7 +163,7 @@ class IndexLifecycleTest {
       await(
           "the index is ACTIVE",
           () -> {
-            next.control.backfills().wake();
+            next.deployment.get(BackfillJobs.class).wake();
             return "ACTIVE"
                 .equals(TestEngine.text(index(next.describe("Things"), "byColor"), "IndexStatus"));
           });
@@ -174,7 +174,9 @@ class IndexLifecycleTest {
       assertEquals(2, done.generation());
 
       proceed.countDown();
-      await("the stalled server has dropped the job", () -> frozen.control.backfills().isIdle());
+      await(
+          "the stalled server has dropped the job",
+          () -> frozen.deployment.get(BackfillJobs.class).isIdle());
       assertEquals(done, job(next));
       assertEquals(revision, open(next).revision());
       assertEquals(20, space(next, Spaces.FIRST_INDEX).size());
@@ -184,7 +186,9 @@ class IndexLifecycleTest {
   }
 
   private static List<String> states(TestEngine engine) {
-    return engine.control.backfills().unfinished().stream().map(job -> job.state().name()).toList();
+    return engine.deployment.get(BackfillJobs.class).unfinished().stream()
+        .map(job -> job.state().name())
+        .toList();
   }
 
   private Job job(TestEngine engine) {

@@ -37,7 +37,7 @@ class InstantTablesTest {
     try (TestBackend backend = TestBackend.inMemory();
         TestEngine engine = TestEngine.on(backend)) {
       TableOperations tables = engine.operationsWith(INSTANT);
-      engine.control.lifecycle().onDeferred(() -> {});
+      engine.deployment.get(TableLifecycle.class).onDeferred(() -> {});
       for (int round = 0; round < 3; round++) {
         assertTrue(create(tables, "Orders").contains("\"TableStatus\":\"ACTIVE\""));
         delete(tables, "Orders");

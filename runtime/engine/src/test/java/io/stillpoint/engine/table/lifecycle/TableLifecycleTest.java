@@ -222,14 +222,7 @@ class TableLifecycleTest {
       engine.setTransitionDelay(backend.storage(), Duration.ofHours(1));
       engine.create(CREATE);
       TransitionScheduler transitions =
-          new TransitionScheduler(
-              engine.backends,
-              engine.deployment.definitions,
-              engine.tables,
-              engine.control.backfills(),
-              engine.control.watcher(),
-              scheduler,
-              new TableListeners());
+          engine.deployment.create(TransitionScheduler.class, scheduler, new TableListeners());
       transitions.recover("local");
       transitions.recover("local");
       assertEquals(1, clock.pendingTasks());

@@ -8,9 +8,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.CallContext;
@@ -23,10 +21,10 @@ import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
+import io.stillpoint.engine.testing.TestDirectory;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.Parsed;
 import io.stillpoint.protocol.model.CreateTable;
@@ -49,7 +47,7 @@ public final class TestEngine implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   public final TestClock clock;
-  public final BackendDirectory backends;
+  public final TestDirectory backends;
   public final TestDeployment deployment;
   public final NameRegistry registry;
   public final TableDirectory tables;
@@ -78,48 +76,17 @@ public final class TestEngine implements AutoCloseable {
       boolean shared) {
     this.clock = clock;
     this.shared = shared;
-    backends = new BackendDirectory(false, clock);
+    backends = new TestDirectory(false, clock);
     deployment = TestDeployment.on(backends, () -> "local");
     registry = deployment.registry;
-    tables = new TableDirectory(backends, deployment.metadata, registry);
-    jobs = new JobMonitor(backends, deployment.metadata);
-    control =
-        new ControlPlane(
-            backends,
-            deployment.metadata,
-            deployment.verifier,
-            deployment.servers,
-            deployment.timelines,
-            deployment.knownTimelines,
-            registry,
-            deployment.definitions,
-            deployment.inventory,
-            tables,
-            jobs,
-            new TableLifecycle(
-                backends,
-                deployment.metadata,
-                deployment.knownTimelines,
-                registry,
-                deployment.placementRules,
-                tables,
-                StepListeners.of(onStep),
-                takeoverDelay),
-            lease);
-    SettingsSource settings = new SettingsSource(SETTINGS);
-    operations = operationsWith(settings);
-    host =
-        new FeatureHost(
-            backends,
-            deployment.metadata,
-            deployment.id,
-            deployment.knownTimelines,
-            registry,
-            deployment.definitions,
-            deployment.guard,
-            tables,
-            control,
-            settings);
+    tables = deployment.get(TableDirectory.class);
+    jobs = deployment.get(JobMonitor.class);
+    deployment.create(TableLifecycle.class, StepListeners.of(onStep), takeoverDelay);
+    deployment.create(BackfillJobs.class, lease);
+    control = deployment.startBackgroundWork();
+    deployment.put(SettingsSource.class, new SettingsSource(SETTINGS));
+    operations = deployment.get(TableOperations.class);
+    host = deployment.get(FeatureHost.class);
   }
 
   /** Starts an engine with the backend as its home instance, and waits for admission. */
@@ -188,7 +155,7 @@ public final class TestEngine implements AutoCloseable {
   }
 
   /** Reports what a backend does when it follows a failover. */
-  public static void reconnect(BackendDirectory backends, String instance) {
+  public static void reconnect(TestDirectory backends, String instance) {
     Map<String, Object> connecting = properties(instance);
     connecting.put(BackendProperties.STATUS, "CONNECTING");
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
@@ -211,23 +178,12 @@ public final class TestEngine implements AutoCloseable {
   }
 
   TableOperations operationsWith(SettingsSource settings) {
-    return new TableOperations(
-        backends,
-        deployment.metadata,
-        registry,
-        deployment.placementRules,
-        tables,
-        control,
-        settings);
+    return deployment.create(TableOperations.class, settings);
   }
 
   /** Returns the operator's view of the poller, on a server without snapshots. */
   public PollerAdmin poller() {
-    return new PollerAdmin(
-        control,
-        backends,
-        new SnapshotSource(
-            backends, deployment.metadata, registry, new SnapshotDirectory(backends)));
+    return deployment.get(PollerAdmin.class);
   }
 
   /** Sets the duration of future table status transitions. */
@@ -306,8 +262,7 @@ public final class TestEngine implements AutoCloseable {
   /** Stops the engine without finishing its work. */
   @Override
   public void close() {
-    control.close();
-    jobs.close();
+    deployment.close();
     backends.close();
   }
 }

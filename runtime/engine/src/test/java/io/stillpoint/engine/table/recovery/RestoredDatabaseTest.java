@@ -117,23 +117,14 @@ class RestoredDatabaseTest {
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
       TableId table = engine.open("FarAway").id();
-      TableLocator locator = engine.tables.locator();
+      TableLocator locator = engine.deployment.get(TableLocator.class);
       LocatedTable copy = locator.describe("far", table, TestEngine.deadline()).orElseThrow();
       TableSwap swap = new TableSwap("forgotten", TableSwap.Role.MOVED, 1, "local");
       assertEquals(
           swap,
           locator.alter(copy, copy.definition().withSwap(swap), TestEngine.deadline()).swap());
       engine.registry.remove(TestEngine.ACCOUNT, "FarAway", table, TestEngine.deadline());
-      Tables tables =
-          new TableAdmin(
-              engine.deployment.metadata,
-              engine.registry,
-              engine.deployment.definitions,
-              engine.deployment.inventory,
-              engine.tables,
-              engine.operations,
-              engine.control,
-              engine.backends);
+      Tables tables = engine.deployment.get(TableAdmin.class);
       List<String> orphans = List.of("FarAway/" + table);
       assertEquals(orphans, List.of(tables.orphans().get(0).name()));
       assertEquals(orphans, tables.reclaim("far", orphans));
@@ -157,16 +148,7 @@ class RestoredDatabaseTest {
                   }
                 })) {
       engine.addAndAwait("far", far);
-      tables.set(
-          new TableAdmin(
-              engine.deployment.metadata,
-              engine.registry,
-              engine.deployment.definitions,
-              engine.deployment.inventory,
-              engine.tables,
-              engine.operations,
-              engine.control,
-              engine.backends));
+      tables.set(engine.deployment.get(TableAdmin.class));
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
       assertEquals(List.of(), whileCreated, "a table being created is not an orphan");
@@ -205,16 +187,7 @@ class RestoredDatabaseTest {
       engine.awaitStatus("FarAway", "ACTIVE");
       TableId table = engine.open("FarAway").id();
       engine.registry.remove(TestEngine.ACCOUNT, "FarAway", table, TestEngine.deadline());
-      Tables tables =
-          new TableAdmin(
-              engine.deployment.metadata,
-              engine.registry,
-              engine.deployment.definitions,
-              engine.deployment.inventory,
-              engine.tables,
-              engine.operations,
-              engine.control,
-              engine.backends);
+      Tables tables = engine.deployment.get(TableAdmin.class);
       OrphanSummary orphan = tables.orphans().get(0);
       assertEquals("", orphan.name(), "no command is offered that would delete it");
       assertTrue(
@@ -231,17 +204,7 @@ class RestoredDatabaseTest {
   }
 
   private static TableFindings recovery(TestEngine engine) {
-    return new TableFindings(
-        engine.backends,
-        engine.deployment.servers,
-        engine.deployment.guard,
-        engine.deployment.inventory,
-        new TableRemedies(
-            engine.backends,
-            engine.deployment.metadata,
-            engine.deployment.registry,
-            engine.deployment.placementRules,
-            engine.tables));
+    return engine.deployment.get(TableFindings.class);
   }
 
   /** Returns false while the old table is still being dropped. */
@@ -267,8 +230,7 @@ class RestoredDatabaseTest {
       engine.awaitStatus("FarAway", "ACTIVE");
       AtomicReference<String> homeName = new AtomicReference<>("local");
       TestDeployment other = TestDeployment.on(engine.backends, homeName::get);
-      TableDirectory routes =
-          TableDirectory.of(engine.backends, other.metadata, other.registry, Duration.ZERO);
+      TableDirectory routes = other.create(TableDirectory.class, Duration.ZERO);
       Supplier<TableHandle> open = () -> routes.resolve("FarAway", TestEngine.context());
       TableHandle handle = open.get();
       assertNull(routes.cached(TestEngine.ACCOUNT, "FarAway"));

@@ -17,6 +17,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.item.write.Commits;
 import io.stillpoint.engine.job.JobAdmin;
+import io.stillpoint.engine.table.ttl.ExpiryService;
 import io.stillpoint.engine.testing.TestBackend;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -195,8 +196,8 @@ class ExpiryTest {
     server.clock.advanceUntil(
         "the job has ended",
         () ->
-            new JobAdmin(server.backends, server.deployment.metadata, server.monitor)
-                .list().stream().noneMatch(job -> job.kind().equals("ttl")));
+            server.deployment.get(JobAdmin.class).list().stream()
+                .noneMatch(job -> job.kind().equals("ttl")));
     assertNotEquals("{}", server.get(TABLE, 1));
     assertFalse(server.stored("left", TABLE).spaces().contains(EXPIRY_INDEX));
   }
@@ -260,7 +261,8 @@ class ExpiryTest {
     setTtl(true);
     put(1, 3600);
     server.clock.advanceUntil(
-        "the table has a sweep", () -> !server.control.expiry().lags().isEmpty());
+        "the table has a sweep",
+        () -> !server.deployment.get(ExpiryService.class).lags().isEmpty());
 
     server.clock.advance(Duration.ofHours(3));
     server.clock.advanceUntil("the lag shows", () -> lag().toHours() > 0);
@@ -276,7 +278,8 @@ class ExpiryTest {
   }
 
   private Duration lag() {
-    return server.control.expiry().lags().values().stream().reduce(Duration.ZERO, Duration::plus);
+    return server.deployment.get(ExpiryService.class).lags().values().stream()
+        .reduce(Duration.ZERO, Duration::plus);
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.stillpoint.api.coordination.StoreTransfer;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.catalog.RegistryCache;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.codec.Golden;
 import io.stillpoint.engine.deployment.HomeMover;
@@ -319,9 +320,8 @@ class HomeMoveTest {
         "the problem is shown",
         () ->
             other
-                .context
-                .tables()
-                .registrations()
+                .deployment
+                .get(RegistryCache.class)
                 .outage()
                 .orElse("")
                 .contains("has moved to the instance 'right'"));

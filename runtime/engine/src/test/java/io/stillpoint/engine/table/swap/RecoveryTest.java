@@ -17,6 +17,7 @@ import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.table.lifecycle.TransitionScheduler;
 import io.stillpoint.engine.table.recovery.TableCopies;
 import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.format.table.IndexStatus;
@@ -111,7 +112,7 @@ class RecoveryTest {
   void idleServerDoesNotUseSourceRestoredAfterFinish() {
     server.setProperty("local", BackendProperties.UPDATE_MODE, "OVERLAPPING");
     // Without background work, only the age of its route protects the second server.
-    cluster.second.control.close();
+    cluster.second.deployment.stopBackgroundWork();
     cluster.second.swaps.close();
     cluster.backUp("left");
     cutOver();
@@ -191,7 +192,7 @@ class RecoveryTest {
   @Test
   void keepsAdoptedTableIfRestoredHomeBringsBackItsDeletion() {
     server.setProperty("left", BackendProperties.CONTROL_PLANE_DELAY, 60_000L);
-    cluster.second.control.close();
+    cluster.second.deployment.stopBackgroundWork();
     cluster.backUp("left");
     server.client.ok("DeleteTable", "{'TableName':'Music'}");
     cluster.backUp("local");
@@ -366,7 +367,7 @@ class RecoveryTest {
     old.deleteUnchanged(SwapServer.INDEX, old.page(SwapServer.INDEX, null, 5).entries());
     server.loseTable("right", TABLE);
     server.recover(TABLE, "use-left");
-    server.control.transitions().watch("left", server.stored("left", TABLE));
+    server.deployment.get(TransitionScheduler.class).watch("left", server.stored("left", TABLE));
     await(
         "the index is ACTIVE",
         () ->

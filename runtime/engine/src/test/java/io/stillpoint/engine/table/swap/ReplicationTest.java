@@ -9,10 +9,10 @@ import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.job.transfer.EntryLoader;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.engine.testing.TestDirectory;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -41,7 +41,7 @@ class ReplicationTest {
           "local", TestBackend.inMemory(),
           "left", TestBackend.inMemory(),
           "right", TestBackend.inMemory());
-  private final BackendDirectory backends = new BackendDirectory(true);
+  private final TestDirectory backends = new TestDirectory(true);
   private final List<Long> bytesPerCall = new ArrayList<>();
   private SwapServer server;
 
@@ -110,8 +110,8 @@ class ReplicationTest {
   }
 
   private void replicate(int keys) {
-    TableData source = new TableData(backends, server.copyOn("right", "Music"));
-    TableData target = new TableData(backends, server.copyOn("left", "Music"));
+    TableData source = new TableData(backends, backends.budget(), server.copyOn("right", "Music"));
+    TableData target = new TableData(backends, backends.budget(), server.copyOn("left", "Music"));
     List<Entry> dirty = source.page(Spaces.DIRTY, null, 2 * keys).entries();
     assertEquals(keys, dirty.size());
     EntryLoader.replicate(source, target, dirty.stream().map(Entry::key).toList());

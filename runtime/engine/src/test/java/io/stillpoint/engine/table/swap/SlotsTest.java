@@ -11,6 +11,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.JobBudget;
+import io.stillpoint.engine.table.backfill.BackfillJobs;
 import io.stillpoint.engine.testing.TestBackend;
 import java.util.List;
 import java.util.Map;
@@ -111,7 +112,13 @@ class SlotsTest {
             + "[{'AttributeName':'v','KeyType':'HASH'}],'Projection':{'ProjectionType':'ALL'}}}]}");
     await(
         "the backfill says why it waits",
-        () -> server.control.backfills().unfinished().toString().contains("Waiting for a slot"));
+        () ->
+            server
+                .deployment
+                .get(BackfillJobs.class)
+                .unfinished()
+                .toString()
+                .contains("Waiting for a slot"));
     assertEquals(List.of("open snapshot"), budget.holders("left"));
     assertEquals(List.of("backfill of Music"), budget.waiters("left"));
     snapshot.close();

@@ -110,7 +110,7 @@ class StreamSwapTest {
   }
 
   private LogHead sequence() {
-    ChangeLogs logs = writer.control.changeLogs();
+    ChangeLogs logs = writer.deployment.get(ChangeLogs.class);
     return logs.withLog(
         writer.copyOn("left", TABLE).definition(),
         log -> {

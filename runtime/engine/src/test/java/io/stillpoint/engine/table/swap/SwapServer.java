@@ -18,26 +18,22 @@ import io.stillpoint.api.storage.TableState;
 import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Tables;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.deployment.TestDeployment;
-import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
-import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableAdmin;
-import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.table.lifecycle.StepListeners;
 import io.stillpoint.engine.table.recovery.TableFindings;
-import io.stillpoint.engine.table.recovery.TableRemedies;
 import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
+import io.stillpoint.engine.testing.TestDirectory;
 import io.stillpoint.support.concurrent.Stages;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +55,7 @@ final class SwapServer implements AutoCloseable {
   private static final int BATCH = 25;
 
   final TestClock clock = new TestClock();
-  final BackendDirectory backends = new BackendDirectory(false, clock);
+  final TestDirectory backends = new TestDirectory(false, clock);
   final SwapAdmin swaps;
   final Client client;
   final TableFindings recovery;
@@ -67,7 +63,6 @@ final class SwapServer implements AutoCloseable {
 
   final SwapContext context;
 
-  final ControlPlane control;
   final TestDeployment deployment;
   final NameRegistry registry;
   private final boolean sharesHome;
@@ -109,65 +104,13 @@ final class SwapServer implements AutoCloseable {
             ? TestDeployment.on(backends, () -> home)
             : TestDeployment.on(backends, settings, folder);
     registry = deployment.registry;
-    TableDirectory directory =
-        TableDirectory.of(backends, deployment.metadata, registry, ROUTE_AGE);
-    monitor = new JobMonitor(backends, deployment.metadata);
-    control =
-        new ControlPlane(
-            backends,
-            deployment.metadata,
-            deployment.verifier,
-            deployment.servers,
-            deployment.timelines,
-            deployment.knownTimelines,
-            registry,
-            deployment.definitions,
-            deployment.placementRules,
-            deployment.inventory,
-            directory,
-            monitor);
-    TableOperations operations =
-        new TableOperations(
-            backends,
-            deployment.metadata,
-            registry,
-            deployment.placementRules,
-            directory,
-            control,
-            settings);
-    tables =
-        new TableAdmin(
-            deployment.metadata,
-            registry,
-            deployment.definitions,
-            deployment.inventory,
-            directory,
-            operations,
-            control,
-            backends);
-    engine =
-        new EngineService(
-            deployment.metadata,
-            Authenticator.NONE,
-            backends,
-            directory,
-            registry,
-            operations,
-            new AccountOperations(settings),
-            settings);
+    TableDirectory directory = deployment.create(TableDirectory.class, ROUTE_AGE);
+    monitor = deployment.get(JobMonitor.class);
+    deployment.startBackgroundWork();
+    engine = deployment.startEngine(settings);
+    tables = deployment.get(TableAdmin.class);
     client = new Client(engine);
-    recovery =
-        new TableFindings(
-            backends,
-            deployment.servers,
-            deployment.guard,
-            deployment.inventory,
-            new TableRemedies(
-                backends,
-                deployment.metadata,
-                deployment.registry,
-                deployment.placementRules,
-                directory));
+    recovery = deployment.get(TableFindings.class);
     instances.forEach(
         (name, backend) -> {
           if (name.equals("local") || (folder != null && !name.startsWith("generic"))) {
@@ -179,10 +122,13 @@ final class SwapServer implements AutoCloseable {
     context =
         new SwapContext(
             backends,
+            backends.budget(),
+            backends.clock(),
             deployment.metadata,
             registry,
             deployment.placementRules,
             directory,
+            deployment.get(TableLocator.class),
             deployment.knownTimelines,
             accepted -> suspectsRollback,
             StepListeners.of(event -> onStep.accept(event.table(), event.step())));
@@ -490,7 +436,7 @@ final class SwapServer implements AutoCloseable {
     swaps.close();
     monitor.close();
     engine.close();
-    control.close();
+    deployment.close();
     backends.close();
   }
 }

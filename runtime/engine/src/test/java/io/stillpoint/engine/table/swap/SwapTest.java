@@ -488,7 +488,12 @@ class SwapTest {
   @Tag("OPS-3")
   void showsSwapAsJobWithItsOutcome() {
     server.createWithItems("Music");
-    Jobs jobs = new JobAdmin(server.backends, server.deployment.metadata, server.monitor);
+    Jobs jobs =
+        new JobAdmin(
+            server.backends.suspensions(),
+            server.backends.clock(),
+            server.deployment.metadata,
+            server.monitor);
     CompletableFuture<JobSummary> listed = new CompletableFuture<>();
     runOnceAt(
         SwapStep.VERIFIED,
@@ -733,7 +738,8 @@ class SwapTest {
   @Test
   void exportReadsServingCopy() throws Exception {
     server.createWithItems("Music");
-    SnapshotDirectory snapshots = new SnapshotDirectory(server.backends);
+    SnapshotDirectory snapshots =
+        new SnapshotDirectory(server.backends, server.backends.services());
     instances.forEach(
         (name, backend) ->
             snapshots.addSnapshots(backend.snapshots(), SwapServer.properties(name)));
@@ -746,8 +752,15 @@ class SwapTest {
           ExportSummary unused =
               new SnapshotAdmin(
                       server.backends,
+                      server.backends.budget(),
+                      server.backends.clock(),
                       new SnapshotSource(
-                          server.backends, server.deployment.metadata, server.registry, snapshots),
+                          server.backends,
+                          server.backends.budget(),
+                          server.backends.clock(),
+                          server.deployment.metadata,
+                          server.registry,
+                          snapshots),
                       snapshots,
                       server.monitor)
                   .export(ExportRequest.of(SwapServer.ACCOUNT, "Music", file), sofar -> true);
@@ -837,7 +850,12 @@ class SwapTest {
     server.recover("Songs", "forget");
 
     assertEquals(SwapSummary.State.ENDED, server.status("Music").state());
-    Jobs jobs = new JobAdmin(server.backends, server.deployment.metadata, server.monitor);
+    Jobs jobs =
+        new JobAdmin(
+            server.backends.suspensions(),
+            server.backends.clock(),
+            server.deployment.metadata,
+            server.monitor);
     JobSummary ended = jobs.await(job, running -> true);
     assertEquals(Stage.FAILED, ended.stage());
     assertEquals("Swap to right (2 tables)", ended.title());

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.engine.admin.Servers;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.deployment.ServerDetails;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
+import io.stillpoint.engine.testing.TestDirectory;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class ClockCheckTest {
   private final TestBackend backend = TestBackend.inMemory();
   private final TestClock clock = new TestClock();
-  private final BackendDirectory backends = new BackendDirectory(true, clock);
+  private final TestDirectory backends = new TestDirectory(true, clock);
   private ClockCheck check;
 
   @BeforeEach
