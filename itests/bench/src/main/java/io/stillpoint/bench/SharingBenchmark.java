@@ -24,7 +24,7 @@ record SharingBenchmark(Report report, Backend backend, ServerProcess server, Du
   /** Enough items for a full page. */
   private static final int PARTITIONS = 25;
 
-  private static final int PERMITS = 64;
+  private static final int LIMIT = 64;
 
   static void run(WorkloadOptions options, Report report) throws Exception {
     options.workloads.clear();
@@ -63,13 +63,13 @@ record SharingBenchmark(Report report, Backend backend, ServerProcess server, Du
   }
 
   private void overload() throws Exception {
-    measure("warm-up", "put", PERMITS);
-    double peak = measure("puts on 64 connections", "put", PERMITS).perSecond();
+    measure("warm-up", "put", LIMIT);
+    double peak = measure("puts on 64 connections", "put", LIMIT).perSecond();
     long before = HeapProbe.liveBytes(server.pid());
-    double overloaded = start("puts on 640 connections", "put", 10 * PERMITS).get().perSecond();
+    double overloaded = start("puts on 640 connections", "put", 10 * LIMIT).get().perSecond();
     report.evaluate(Goal.atLeast("Overloaded puts on " + backend, "peak", 0.8), overloaded / peak);
     // The probe pauses the server, so it gets a run of its own.
-    Future<Wrk.Result> flood = start("the same, for the heap probe", "put", 10 * PERMITS);
+    Future<Wrk.Result> flood = start("the same, for the heap probe", "put", 10 * LIMIT);
     TimeUnit.SECONDS.sleep(time.toSeconds());
     long during = HeapProbe.liveBytes(server.pid());
     flood.get();

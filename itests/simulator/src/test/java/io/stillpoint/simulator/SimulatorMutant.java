@@ -32,8 +32,8 @@ enum SimulatorMutant {
   /** A record that is filtered out takes the matches before it along. */
   FILTERED_MATCHES(new Mutant.Edit("triggers/RecordBuffer.java", "filteredAtEnd++;", "clear();")),
 
-  /** Shards call a function without waiting for a permit. */
-  IGNORED_PERMIT(new Mutant.Edit("triggers/Invocation.java", "permit.isGranted()", "true")),
+  /** Shards call a function without waiting for a ticket. */
+  IGNORED_TICKET(new Mutant.Edit("triggers/Invocation.java", "ticket.isGranted()", "true")),
 
   /** "Latest" ends at the present, so it lacks the writes that a wrong clock has dated later. */
   LATEST_BY_CLOCK(

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 
 /**
  * Calls a store on behalf of requests, so that a store that hangs cannot hold their threads and
- * bulkhead permits. Thread-safe.
+ * bulkhead tickets. Thread-safe.
  */
 public final class StoreCalls {
   private static final int THREADS = 8;

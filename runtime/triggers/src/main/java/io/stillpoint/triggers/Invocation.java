@@ -9,8 +9,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Takes one event to its function. The event waits for a permit, then for the job's next
- * checkpoint, and then for the reply. The permit comes first, because the checkpoint confirms that
+ * Takes one event to its function. The event waits for a ticket, then for the job's next
+ * checkpoint, and then for the reply. The ticket comes first, because the checkpoint confirms that
  * this server still owns the job, and a long wait would outdate that. No method blocks. Not
  * thread-safe.
  */
@@ -33,7 +33,7 @@ final class Invocation implements AutoCloseable {
   private record Queued() implements Stage {}
 
   /**
-   * The event has its permit.
+   * The event has its ticket.
    *
    * @param stale passes well before the lease that the next checkpoint renews. After a longer
    *     pause, another server may have sent later records
@@ -48,7 +48,7 @@ final class Invocation implements AutoCloseable {
 
   private final Runnable wakeUp;
   private final MemoryBudget.Reservation memory;
-  private final CallPermits.Permit permit;
+  private final CallTickets.Ticket ticket;
   private final boolean limited;
   private final Countdown slow;
   private Call call;
@@ -62,8 +62,8 @@ final class Invocation implements AutoCloseable {
     call = first;
     this.wakeUp = wakeUp;
     slow = context.host().clock().after(SLOW);
-    limited = context.permits().isLimited(trigger.definition().url());
-    permit = context.permits().request(trigger.definition().url(), wakeUp);
+    limited = context.tickets().isLimited(trigger.definition().url());
+    ticket = context.tickets().request(trigger.definition().url(), wakeUp);
     memory = context.memory().newReservation();
     memory.resize(event.json().length());
   }
@@ -72,9 +72,9 @@ final class Invocation implements AutoCloseable {
     return event;
   }
 
-  /** Returns true once the event has its permit. A checkpoint must then precede {@link #send}. */
+  /** Returns true once the event has its ticket. A checkpoint must then precede {@link #send}. */
   boolean tryPrepare() {
-    if (stage instanceof Queued && permit.isGranted()) {
+    if (stage instanceof Queued && ticket.isGranted()) {
       stage = new Ready(context.host().clock().after(TriggerJobs.LEASE.dividedBy(2)));
     }
     return stage instanceof Ready;
@@ -97,9 +97,9 @@ final class Invocation implements AutoCloseable {
       reply.complete(post(current == Call.PROBE ? Event.EMPTY : event, stale));
     } finally {
       reply.complete(new Outcome.Unreachable("the call failed unexpectedly"));
-      // After a probe, another shard's event could take the permit and crash the function.
+      // After a probe, another shard's event could take the ticket and crash the function.
       if (current != Call.PROBE) {
-        permit.close();
+        ticket.close();
       }
       wakeUp.run();
     }
@@ -142,7 +142,7 @@ final class Invocation implements AutoCloseable {
   }
 
   /**
-   * Gives up the event. A call of a limited URL goes on and keeps its permit, because hanging up
+   * Gives up the event. A call of a limited URL goes on and keeps its ticket, because hanging up
    * would not stop the function.
    */
   @Override
@@ -150,12 +150,12 @@ final class Invocation implements AutoCloseable {
     closed = true;
     memory.close();
     if (!(stage instanceof Sent sent)) {
-      permit.close();
+      ticket.close();
     } else if (sent.reply().isDone() || limited) {
-      var unused = sent.reply().thenRun(permit::close);
+      var unused = sent.reply().thenRun(ticket::close);
     } else {
       sent.thread().cancel(true);
-      permit.close();
+      ticket.close();
     }
   }
 }

@@ -19,7 +19,7 @@ record TriggerContext(
     FunctionTransport transport,
     DeadLetters deadLetters,
     WriteSignals signals,
-    CallPermits permits,
+    CallTickets tickets,
     Scheduler calls,
     MemoryBudget memory,
     Map<String, List<ShardState>> lastSaved) {}

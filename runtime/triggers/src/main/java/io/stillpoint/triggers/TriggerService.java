@@ -50,7 +50,7 @@ public final class TriggerService implements Triggers {
     this.host = host;
     catalog = new TriggerCatalog(host, store, monitor);
     // Amazon's Runtime Interface Emulator crashes on a second concurrent call.
-    int defaultLimit = Development.isEnabled(bundle::getProperty) ? 1 : CallPermits.UNLIMITED;
+    int defaultLimit = Development.isEnabled(bundle::getProperty) ? 1 : CallTickets.UNLIMITED;
     UrlLimits limits = new UrlLimits(() -> store.known().content(), defaultLimit);
     context =
         new TriggerContext(
@@ -59,7 +59,7 @@ public final class TriggerService implements Triggers {
             transport,
             new DeadLetters(requests),
             new WriteSignals(host.watcher()),
-            new CallPermits(limits::of),
+            new CallTickets(limits::of),
             Scheduler.elastic(host.clock(), "trigger-call", CALL_THREADS),
             MemoryBudget.forResponses(),
             new ConcurrentHashMap<>());

@@ -17,7 +17,7 @@ import java.util.OptionalLong;
  *     the old one still runs, otherwise {@code exclusive}
  * @param concurrency the present limit on concurrent calls; further requests are queued
  * @param callsInFlight the number of calls in progress
- * @param callsWaiting the number of requests that wait for a permit
+ * @param callsWaiting the number of requests that wait for admission
  * @param maxBatchEntries the maximum number of entries in a batch
  * @param maxBatchBytes the maximum size of a batch
  * @param permits the maximum number of open snapshots

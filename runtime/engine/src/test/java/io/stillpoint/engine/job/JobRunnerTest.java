@@ -184,7 +184,7 @@ class JobRunnerTest {
   void restsWhileRequestsAreBusyButFinishes() {
     Bulkhead bulkhead = backends.bulkhead("local");
     Bulkhead.User user = new Bulkhead.User("account", "table", "Scan");
-    Queue<Bulkhead.Permit> requests = new ArrayDeque<>();
+    Queue<Bulkhead.Ticket> requests = new ArrayDeque<>();
     List<Long> times = new CopyOnWriteArrayList<>();
     IntConsumer step =
         number -> {

@@ -19,12 +19,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the concurrent requests on one instance, and shares them fairly among accounts and within
- * an account among tables. The cost of a request is the time for which it holds its permit. Further
- * requests wait in a bounded queue, without a thread, as long as their table makes progress.
+ * an account among tables. The cost of a request is the time for which it runs. Further requests
+ * wait in a bounded queue, without a thread, as long as their table makes progress.
  *
- * <p>The number of permits follows the {@link InstanceLoad}. A table that is alone gets every
- * permit. Beside others, an {@link AdaptiveLimit} keeps each of its operations from filling the
- * database's own queues, which are not fair.
+ * <p>Suppose that the limit is 64, and 64 writes to one table are stuck on a locked key. A second
+ * table must not wait for them, so it may run its <em>share</em> of 32 beyond the limit. Shares
+ * divide the limit equally among the active accounts, then among an account's tables, and then
+ * among a table's operations. The number of requests and jobs in flight decides who may start:
+ *
+ * <ol>
+ *   <li>Below the {@link #limit}: any request.
+ *   <li>Below twice the {@link #maxLimit}: a request whose table or operation is below its share.
+ *   <li>Below three times the {@code maxLimit}: such a request, if its table runs nothing or its
+ *       account is below its share too. One account's stuck tables can fill the second step, so
+ *       this reserve is for the others.
+ *   <li>Otherwise no request.
+ * </ol>
+ *
+ * <p>Beside other tables, a request also waits while its operation has reached its {@link
+ * AdaptiveLimit}, which keeps it from filling the database's own queues. Those are not fair.
  *
  * <p>The bulkhead belongs to the instance name and survives service replacement. Thread safe and
  * non-blocking.
@@ -48,17 +61,17 @@ public final class Bulkhead {
   private static final Duration MAX_REST = Duration.ofSeconds(1);
 
   /** Equal numbers of running requests use equal time, whatever the requests are. */
-  private static final Comparator<Permit> LIGHTEST_FIRST =
-      Comparator.<Permit>comparingInt(permit -> permit.account.running)
-          .thenComparingLong(permit -> permit.account.recentNanos)
-          .thenComparingInt(permit -> permit.table.running)
-          .thenComparingLong(permit -> permit.table.recentNanos)
-          .thenComparingLong(permit -> permit.since);
+  private static final Comparator<Ticket> LIGHTEST_FIRST =
+      Comparator.<Ticket>comparingInt(ticket -> ticket.account.running)
+          .thenComparingLong(ticket -> ticket.account.recentNanos)
+          .thenComparingInt(ticket -> ticket.table.running)
+          .thenComparingLong(ticket -> ticket.table.recentNanos)
+          .thenComparingLong(ticket -> ticket.since);
 
-  private static final Comparator<Permit> BY_BACKLOG =
-      Comparator.<Permit>comparingLong(permit -> permit.account.waitingBytes)
-          .thenComparingLong(permit -> permit.table.waitingBytes)
-          .thenComparingLong(permit -> permit.operation.waitingBytes);
+  private static final Comparator<Ticket> BY_BACKLOG =
+      Comparator.<Ticket>comparingLong(ticket -> ticket.account.waitingBytes)
+          .thenComparingLong(ticket -> ticket.table.waitingBytes)
+          .thenComparingLong(ticket -> ticket.operation.waitingBytes);
 
   /**
    * Names whom a request is charged to.
@@ -73,7 +86,7 @@ public final class Bulkhead {
   private final InstanceLoad load;
 
   /** The waiting requests of each table's operations, oldest first. No queue is empty. */
-  private final Map<Share, Deque<Permit>> queues = new LinkedHashMap<>();
+  private final Map<Share, Deque<Ticket>> queues = new LinkedHashMap<>();
 
   private final ExpiryTimer timer;
   private Timings timings = Timings.NONE;
@@ -98,8 +111,8 @@ public final class Bulkhead {
   }
 
   /** One request's place in the queue, and then its right to run. */
-  public final class Permit {
-    private final CompletableFuture<Permit> granted = new CompletableFuture<>();
+  public final class Ticket {
+    private final CompletableFuture<Ticket> granted = new CompletableFuture<>();
     private final Share account;
     private final Share table;
     private final Share operation;
@@ -108,7 +121,7 @@ public final class Bulkhead {
     private final long bytes;
     private long since;
 
-    private Permit(User user, long bytes, long now) {
+    private Ticket(User user, long bytes, long now) {
       account = all.child(user.account(), now);
       table = account.child(user.table(), now);
       operation = table.child(user.operation(), now);
@@ -128,23 +141,30 @@ public final class Bulkhead {
       return all.activeChildren() > 1 ? accountLimit : tableLimit;
     }
 
+    /** Applies the rule in the class comment. */
     private boolean canStart() {
-      return !(neighbors() > 0 && adaptiveLimit().isReached()) && (!isFull() || isOwedShare());
+      if (neighbors() > 0 && adaptiveLimit().isReached()) {
+        return false;
+      } else if (inFlight() < limit()) {
+        return true;
+      } else if (inFlight() < 2 * maxLimit()) {
+        return isBelowShare();
+      } else if (inFlight() < 3 * maxLimit()) {
+        return isBelowShare() && (table.running == 0 || account.running < accountShare());
+      }
+      return false;
     }
 
-    /** A table or operation gets its share even beyond the limit, as the others may be stuck. */
-    private boolean isOwedShare() {
-      int limit = limit();
-      int share = limit / all.activeChildren() / account.activeChildren();
-      // Several stuck tables use up twice the limit, so a reserve remains for those who have
-      // little.
-      boolean hasLittle = table.running == 0 || account.running < limit / all.activeChildren();
-      // Requests may have become stuck while the limit was at its highest.
-      long highestLimit = Math.min(concurrency, load.maxPermits());
-      return inFlight() < (hasLittle ? 3 : 2) * highestLimit
-          && ((neighbors() > 0 && table.running < Math.max(1, share))
-              || (table.activeChildren() > 1
-                  && operation.running < share / table.activeChildren()));
+    /** A table or operation that is alone has no share: it gets the whole limit, and no more. */
+    private boolean isBelowShare() {
+      int tableShare = accountShare() / account.activeChildren();
+      int operationShare = tableShare / table.activeChildren();
+      return (neighbors() > 0 && table.running < Math.max(1, tableShare))
+          || (table.activeChildren() > 1 && operation.running < operationShare);
+    }
+
+    private int accountShare() {
+      return limit() / all.activeChildren();
     }
 
     private void addRunning(int requests, long heldNanos, long now) {
@@ -154,7 +174,7 @@ public final class Bulkhead {
       since = now;
     }
 
-    /** Releases the permit. Call exactly once. */
+    /** Ends the request. Call exactly once. */
     public void release() {
       List<Runnable> completions;
       synchronized (Bulkhead.this) {
@@ -172,42 +192,42 @@ public final class Bulkhead {
   }
 
   /**
-   * Acquires a permit. A table's requests for one operation start in arrival order.
+   * Admits a request. A table's requests for one operation start in arrival order.
    *
    * @param bytes the heap that the request occupies while it waits
-   * @return completes once the caller holds a permit, possibly on the thread that releases another;
-   *     fails with SERVICE_UNAVAILABLE if the wait is too long, the table has stalled, or the queue
-   *     is full and this user has the most in it
+   * @return completes once the request may run, possibly on the thread that ends another; fails
+   *     with SERVICE_UNAVAILABLE if the wait is too long, the table has stalled, or the queue is
+   *     full and this user has the most in it
    */
-  public CompletableFuture<Permit> enter(User user, long bytes) {
+  public CompletableFuture<Ticket> enter(User user, long bytes) {
     List<Runnable> completions;
-    Permit permit;
+    Ticket ticket;
     synchronized (this) {
       long now = nanoTime.getAsLong();
       age(now);
-      permit = new Permit(user, bytes, now);
-      if (!queues.containsKey(permit.operation) && permit.canStart()) {
-        permit.addRunning(1, 0, now);
-        return CompletableFuture.completedFuture(permit);
+      ticket = new Ticket(user, bytes, now);
+      if (!queues.containsKey(ticket.operation) && ticket.canStart()) {
+        ticket.addRunning(1, 0, now);
+        return CompletableFuture.completedFuture(ticket);
       }
-      String stall = stall(permit, now);
+      String stall = stall(ticket, now);
       if (stall != null) {
         return CompletableFuture.failedFuture(overload(stall));
       }
-      queues.computeIfAbsent(permit.operation, absent -> new ArrayDeque<>()).add(permit);
-      permit.operation.addWaiting(permit.bytes);
-      completions = shed(Math.max(MAX_WAITING_BYTES, permit.bytes));
+      queues.computeIfAbsent(ticket.operation, absent -> new ArrayDeque<>()).add(ticket);
+      ticket.operation.addWaiting(ticket.bytes);
+      completions = shed(Math.max(MAX_WAITING_BYTES, ticket.bytes));
     }
     timer.arm();
     completions.forEach(Runnable::run);
-    return permit.granted;
+    return ticket.granted;
   }
 
   /**
-   * Enters for one step of a background job, without waiting. Jobs get at most half of the permits.
+   * Enters for one step of a background job, without waiting. Jobs get at most half of the limit.
    * One job at a time may exceed the limit, so that requests cannot starve it.
    *
-   * @return whether the caller holds a permit, and must call {@link #exit}
+   * @return whether the step may run, and the caller must call {@link #exit}
    */
   public synchronized boolean tryEnter() {
     boolean free = !isFull() && jobs < limit() / 2;
@@ -218,7 +238,7 @@ public final class Bulkhead {
     return false;
   }
 
-  /** Releases a job's permit. */
+  /** Ends a job's step. */
   public void exit() {
     synchronized (this) {
       jobs--;
@@ -253,10 +273,10 @@ public final class Bulkhead {
   /** Starts what can start. Like the next two methods, returns what to run outside the lock. */
   private List<Runnable> startWaiting(long now) {
     List<Runnable> completions = new ArrayList<>();
-    for (Permit next = nextToStart(); next != null; next = nextToStart()) {
-      Permit permit = dequeue(next);
-      permit.addRunning(1, 0, now);
-      completions.add(() -> permit.granted.complete(permit));
+    for (Ticket next = nextToStart(); next != null; next = nextToStart()) {
+      Ticket ticket = dequeue(next);
+      ticket.addRunning(1, 0, now);
+      completions.add(() -> ticket.granted.complete(ticket));
     }
     return completions;
   }
@@ -264,7 +284,7 @@ public final class Bulkhead {
   private List<Runnable> shed(long maxBytes) {
     List<Runnable> completions = new ArrayList<>();
     while (all.waitingBytes > maxBytes) {
-      Permit last =
+      Ticket last =
           Collections.max(queues.values().stream().map(Deque::getLast).toList(), BY_BACKLOG);
       completions.add(
           reject(last, "its queue is full, and this table has the most requests in it"));
@@ -274,7 +294,7 @@ public final class Bulkhead {
 
   private List<Runnable> rejectExpired(long now) {
     List<Runnable> completions = new ArrayList<>();
-    for (Deque<Permit> queue : List.copyOf(queues.values())) {
+    for (Deque<Ticket> queue : List.copyOf(queues.values())) {
       String stall = stall(queue.getFirst(), now);
       String reason = "the request waited " + MAX_WAIT.toSeconds() + " s to start";
       while (!queue.isEmpty()
@@ -285,10 +305,10 @@ public final class Bulkhead {
     return completions;
   }
 
-  private @Nullable Permit nextToStart() {
-    Permit best = null;
-    for (Deque<Permit> queue : queues.values()) {
-      Permit first = queue.getFirst();
+  private @Nullable Ticket nextToStart() {
+    Ticket best = null;
+    for (Deque<Ticket> queue : queues.values()) {
+      Ticket first = queue.getFirst();
       if (first.canStart() && (best == null || LIGHTEST_FIRST.compare(first, best) < 0)) {
         best = first;
       }
@@ -297,19 +317,19 @@ public final class Bulkhead {
   }
 
   /** Removes the first or last request of a queue. */
-  private Permit dequeue(Permit permit) {
+  private Ticket dequeue(Ticket ticket) {
     queues.computeIfPresent(
-        permit.operation,
+        ticket.operation,
         (operation, queue) -> {
-          Permit unused = queue.getFirst() == permit ? queue.removeFirst() : queue.removeLast();
+          Ticket unused = queue.getFirst() == ticket ? queue.removeFirst() : queue.removeLast();
           return queue.isEmpty() ? null : queue;
         });
-    permit.operation.addWaiting(-permit.bytes);
-    return permit;
+    ticket.operation.addWaiting(-ticket.bytes);
+    return ticket;
   }
 
-  private Runnable reject(Permit permit, String reason) {
-    CompletableFuture<Permit> granted = dequeue(permit).granted;
+  private Runnable reject(Ticket ticket, String reason) {
+    CompletableFuture<Ticket> granted = dequeue(ticket).granted;
     return () -> granted.completeExceptionally(overload(reason));
   }
 
@@ -329,10 +349,10 @@ public final class Bulkhead {
     return waiting;
   }
 
-  /** Returns why a request should not wait for a permit, or null. */
-  private @Nullable String stall(Permit permit, long now) {
+  /** Returns why a request should not wait, or null. */
+  private @Nullable String stall(Ticket ticket, long now) {
     boolean whole = isStalled(all, now);
-    return whole || isStalled(permit.operation, now)
+    return whole || isStalled(ticket.operation, now)
         ? "none of %s has finished for %d s"
             .formatted(
                 whole ? "its running requests" : "this table's running requests of this kind",
@@ -363,9 +383,16 @@ public final class Bulkhead {
     return queues.values().stream().mapToInt(Deque::size).sum();
   }
 
-  /** Returns the present number of permits, which is at most the instance's concurrency. */
+  /** Returns the present limit, which follows the {@link InstanceLoad}. */
   public synchronized int limit() {
-    return Math.min(concurrency, load.permits());
+    return Math.min(concurrency, load.limit());
+  }
+
+  /**
+   * Returns the highest that the limit can be. So many requests may be stuck after it has fallen.
+   */
+  private long maxLimit() {
+    return Math.min(concurrency, load.maxLimit());
   }
 
   synchronized int concurrency() {

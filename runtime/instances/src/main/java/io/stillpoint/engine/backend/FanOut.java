@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * Runs the independent parts of a request at the same time, such as the tables of a batch, so that
  * their round trips overlap. Thread-safe and never blocks.
  *
- * <p>A <em>lane</em> runs one part at a time, and a request's permit covers one lane. All requests
- * share a few spare lanes, or else each permit could put a hundred calls ahead of other tables'
- * calls. A request that finds no spare lane does not wait, but runs its parts one after another.
+ * <p>A <em>lane</em> runs one part at a time, and a request's admission covers one lane. All
+ * requests share a few spare lanes, or else each request could put a hundred calls ahead of other
+ * tables' calls. A request that finds no spare lane does not wait, but runs its parts one after
+ * another.
  */
 public final class FanOut {
   /** Fewer on a small heap, because each lane can read an item before any budget covers it. */

@@ -16,7 +16,7 @@ final class Share {
   int running;
   long waitingBytes;
 
-  /** The time for which requests have held permits. Older use counts less. */
+  /** The time for which requests have run. Older use counts less. */
   long recentNanos;
 
   /** When a request last started or finished. */

@@ -17,7 +17,7 @@ public final class RequestTimer {
 
   /** Of the phases that overlap, the first in this order gets the time. */
   public enum Phase {
-    /** Waiting for a thread, a permit, or this server's earlier writes to the same item. */
+    /** Waiting for a thread, admission, or this server's earlier writes to the same item. */
     QUEUE,
     /** Everything after an attempt that met a conflict, a changed table or a missing instance. */
     RETRY,

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.engine.backend.Bulkhead.Permit;
+import io.stillpoint.engine.backend.Bulkhead.Ticket;
 import io.stillpoint.engine.backend.Bulkhead.User;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
@@ -26,20 +26,20 @@ class BulkheadTest {
   private final Bulkhead bulkhead =
       new Bulkhead("local", 1, 1 << 30, () -> TimeUnit.SECONDS.toNanos(seconds.get()), true);
 
-  private List<CompletableFuture<Permit>> enter(int requests) {
+  private List<CompletableFuture<Ticket>> enter(int requests) {
     return enter("account", "table", requests);
   }
 
-  private List<CompletableFuture<Permit>> enter(String account, String table, int requests) {
+  private List<CompletableFuture<Ticket>> enter(String account, String table, int requests) {
     User user = new User(account, table, "PutItem");
     return Stream.generate(() -> bulkhead.enter(user, 0)).limit(requests).toList();
   }
 
-  private static long admitted(List<CompletableFuture<Permit>> entries) {
+  private static long admitted(List<CompletableFuture<Ticket>> entries) {
     return entries.stream().filter(e -> e.isDone() && !e.isCompletedExceptionally()).count();
   }
 
-  private static void assertRejected(CompletableFuture<Permit> entry) {
+  private static void assertRejected(CompletableFuture<Ticket> entry) {
     Throwable cause =
         assertThrows(ExecutionException.class, () -> entry.get(10, TimeUnit.SECONDS)).getCause();
     assertEquals(ErrorType.SERVICE_UNAVAILABLE, ((ServiceException) cause).type());
@@ -92,6 +92,17 @@ class BulkheadTest {
     assertEquals(1, admitted(enter("account", "third", 20)), "one request of an idle table");
     Stream.of("a", "b", "c", "d", "e", "f").forEach(table -> enter("account", table, 1));
     assertEquals(24, bulkhead.inFlight(), "three times the limit is the most");
+  }
+
+  @Test
+  void stuckTablesOfOneAccountLeaveTheReserveToOthers() {
+    bulkhead.concurrency(12);
+    List<Long> admitted =
+        Stream.of("a", "b", "c", "d", "e")
+            .map(name -> admitted(enter("account", name, 20)))
+            .toList();
+    assertEquals(List.of(12L, 6L, 4L, 2L, 1L), admitted, "shares end at twice the limit");
+    assertEquals(6, admitted(enter("second", "table", 20)));
   }
 
   @Test

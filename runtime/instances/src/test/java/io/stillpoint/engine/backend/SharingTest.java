@@ -84,11 +84,11 @@ class SharingTest {
   @ParameterizedTest
   @Tag("NET-3")
   @CsvSource({"0.1, 1024, 256", "0.1, 256, 128", "0.1, 64, 64", "10, 1024, 150", "40, 1024, 64"})
-  void permitsGrowAsFarAsLatencyAndHeapAllow(double work, int heapMegabytes, int permits) {
+  void limitGrowsAsFarAsLatencyAndHeapAllow(double work, int heapMegabytes, int limit) {
     Model model = new Model(1, 150, 256, heapMegabytes);
     model.add("a", 1, "PutItem", 300, work, 0);
     model.run();
-    assertEquals(permits, model.bulkhead.inFlight(), 0.1 * permits);
+    assertEquals(limit, model.bulkhead.inFlight(), 0.1 * limit);
   }
 
   @ParameterizedTest
@@ -118,7 +118,7 @@ class SharingTest {
 
   @Test
   @Tag("NET-3")
-  void quickRequestsEarnNoPermitsForSlowOnes() {
+  void quickRequestsRaiseNoLimitForSlowOnes() {
     Model model = new Model(256, 0, 256, 1024);
     model.add("a", 1, "BatchWriteItem", 300, 2000, 0);
     model.add("a", 1, "GetItem", 1, 2, 0);
@@ -162,7 +162,7 @@ class SharingTest {
 
   @Test
   @Tag("NET-3")
-  void tableThatGetsStuckWithAllPermitsLeavesRoom() {
+  void tableThatGetsStuckAtTheLimitLeavesRoom() {
     Model model = new Model(64, 100, 256, 1024);
     model.add("a", 1, "PutItem", 256, 0.1, 0);
     Clients gets = model.add("a", 1, "GetItem", 1, 0.1, 8000);
@@ -230,8 +230,8 @@ class SharingTest {
           bulkhead
               .enter(user, 0)
               .whenComplete(
-                  (permit, rejection) -> {
-                    if (permit == null) {
+                  (ticket, rejection) -> {
+                    if (ticket == null) {
                       after(50, next);
                       return;
                     }
@@ -244,7 +244,7 @@ class SharingTest {
                         () -> {
                           clients.latencies.add(now - sent);
                           clients.finishedBySecond[(int) now / 1000]++;
-                          permit.release();
+                          ticket.release();
                           next.run();
                         });
                   });

@@ -1,7 +1,7 @@
 package io.stillpoint.engine.dynamodb.dispatch;
 
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.backend.Bulkhead.Permit;
+import io.stillpoint.engine.backend.Bulkhead.Ticket;
 import io.stillpoint.engine.backend.Bulkhead.User;
 import io.stillpoint.engine.backend.Gate;
 import io.stillpoint.engine.backend.RequestSuspension;
@@ -42,7 +42,7 @@ final class AdmissionController {
    * Creates a controller.
    *
    * @param home supplies the name of the home instance, which admits calls whose tables are unknown
-   * @param starter continues a call that had to wait for a permit
+   * @param starter continues a call that had to wait for a ticket
    */
   AdmissionController(
       BackendDirectory backends,
@@ -81,14 +81,14 @@ final class AdmissionController {
   }
 
   /**
-   * Acquires a permit from each instance that a call accesses. Does not block. Throws or fails with
+   * Acquires a ticket from each instance that a call accesses. Does not block. Throws or fails with
    * SERVICE_UNAVAILABLE if an instance is overloaded or the engine is stopping.
    *
    * @param size the size of the request in bytes, which counts toward the limits on parked and
    *     waiting calls
-   * @return the permits to pass to {@link #release}
+   * @return the tickets to pass to {@link #release}
    */
-  CompletionStage<List<Permit>> admit(String account, String operation, Call call, long size) {
+  CompletionStage<List<Ticket>> admit(String account, String operation, Call call, long size) {
     SortedSet<String> instances = instances(account, call);
     RequestSuspension suspension = findSuspension(instances);
     if (suspension != null) {
@@ -130,12 +130,12 @@ final class AdmissionController {
     return null;
   }
 
-  private CompletionStage<List<Permit>> enter(
-      SortedSet<String> instances, Function<String, CompletableFuture<Permit>> acquire) {
+  private CompletionStage<List<Ticket>> enter(
+      SortedSet<String> instances, Function<String, CompletableFuture<Ticket>> acquire) {
     if (!gate.tryEnter()) {
       throw WorkerPool.shutdownError();
     }
-    List<Permit> entered = new ArrayList<>(instances.size());
+    List<Ticket> entered = new ArrayList<>(instances.size());
     // All calls enter in name order, so they cannot deadlock.
     return Stages.call(() -> enter(instances.iterator(), acquire, entered))
         .whenComplete(
@@ -146,28 +146,28 @@ final class AdmissionController {
             });
   }
 
-  private CompletionStage<List<Permit>> enter(
+  private CompletionStage<List<Ticket>> enter(
       Iterator<String> remaining,
-      Function<String, CompletableFuture<Permit>> acquire,
-      List<Permit> entered) {
+      Function<String, CompletableFuture<Ticket>> acquire,
+      List<Ticket> entered) {
     if (!remaining.hasNext()) {
       return Stages.completed(entered);
     }
-    CompletableFuture<Void> permit = acquire.apply(remaining.next()).thenAccept(entered::add);
-    return permit.isDone()
-        ? permit.thenCompose(held -> enter(remaining, acquire, entered))
-        : permit.thenComposeAsync(held -> enter(remaining, acquire, entered), starter);
+    CompletableFuture<Void> ticket = acquire.apply(remaining.next()).thenAccept(entered::add);
+    return ticket.isDone()
+        ? ticket.thenCompose(held -> enter(remaining, acquire, entered))
+        : ticket.thenComposeAsync(held -> enter(remaining, acquire, entered), starter);
   }
 
-  private void release(List<Permit> entered) {
+  private void release(List<Ticket> entered) {
     release(entered, () -> {});
   }
 
   /**
-   * Releases the permits and then sends the response. Shutdown waits for {@code respond} to return.
+   * Releases the tickets and then sends the response. Shutdown waits for {@code respond} to return.
    */
-  void release(List<Permit> entered, Runnable respond) {
-    entered.forEach(Permit::release);
+  void release(List<Ticket> entered, Runnable respond) {
+    entered.forEach(Ticket::release);
     try {
       respond.run();
     } finally {

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An authenticated request counts toward its account's rate, even if it is invalid or denied.
  * Large and compressed bodies are then parsed on pools that the accounts share fairly.
  *
- * <p>Each call needs a permit from the bulkhead of every instance it accesses. An item call starts
+ * <p>Each call needs a ticket from the bulkhead of every instance it accesses. An item call starts
  * on the current thread, continues on the threads that complete its backend calls, and holds no
  * thread in between. Table, backup and stream calls block on a worker thread. While a backend
  * bundle is being updated, calls to its instances are parked and then admitted again.
@@ -175,7 +175,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
 
     private Json.@Nullable Obj json;
     private @Nullable Call call;
-    private @Nullable List<Bulkhead.Permit> permits;
+    private @Nullable List<Bulkhead.Ticket> tickets;
     private @Nullable ServiceException error;
 
     InFlightRequest(Request request, Consumer<Response> reply) {
@@ -303,7 +303,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
 
     /** Runs the call, unless its admission failed. */
     private void start(
-        Call call, Authorization authorization, List<Bulkhead.Permit> entered, Throwable failure) {
+        Call call, Authorization authorization, List<Bulkhead.Ticket> entered, Throwable failure) {
       if (failure != null) {
         reject(
             Stages.unwrap(failure) instanceof ServiceException refusal
@@ -311,7 +311,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
                 : failure);
         return;
       }
-      permits = entered;
+      tickets = entered;
       Deadline deadline = Deadline.after(timeout);
       MemoryBudget.Reservation responseMemory = responseBudgets.apply(account()).newReservation();
       Supplier<CompletionStage<Bytes>> run =
@@ -352,7 +352,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       if (failure == null) {
         complete(reservedResponse(body, responseMemory));
       } else {
-        // Respond even to an Error. Otherwise the client hangs and the permits leak.
+        // Respond even to an Error. Otherwise the client hangs and the tickets leak.
         responseMemory.close();
         complete(errorResponse(failure));
       }
@@ -368,7 +368,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       return new Response(200, body, reservation::close);
     }
 
-    /** Sends an error response for a request that holds no permits. */
+    /** Sends an error response for a request that holds no tickets. */
     void reject(Throwable failure) {
       memory.close();
       respond(errorResponse(failure));
@@ -376,7 +376,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
 
     private void complete(Response response) {
       memory.close();
-      admission.release(requireNonNull(permits), () -> respond(response));
+      admission.release(requireNonNull(tickets), () -> respond(response));
     }
 
     private Response errorResponse(Throwable failure) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests requests while they wait for the backend or for a permit. */
+/** Tests requests while they wait for the backend or for admission. */
 class AsyncOutcomesTest {
   private static final String PUT = OutcomesTest.PUT;
   private static final String GET = OutcomesTest.GET;
@@ -82,7 +82,7 @@ class AsyncOutcomesTest {
     assertFalse(response.isDone());
     release.countDown();
     assertEquals(200, status(response));
-    assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inFlight(), "permits in use");
+    assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inFlight(), "tickets in use");
   }
 
   private CountDownLatch holdBackend() {
@@ -104,7 +104,7 @@ class AsyncOutcomesTest {
     for (int i = 0; i < 512; i++) {
       responses.add(sendAsync(server, "GetItem", GET));
     }
-    assertEquals(64, server.backends.bulkhead(Server.INSTANCE).inFlight(), "permits in use");
+    assertEquals(64, server.backends.bulkhead(Server.INSTANCE).inFlight(), "tickets in use");
     release.countDown();
     for (CompletableFuture<Response> response : responses) {
       assertEquals(200, status(response));
@@ -122,7 +122,7 @@ class AsyncOutcomesTest {
     Server shortTimeout = new Server(storage, Duration.ofMillis(100), InstantSource.system());
     shortTimeout.route(table, Server.INSTANCE);
     assertEquals(500, status(sendAsync(shortTimeout, "PutItem", PUT)));
-    assertEquals(0, shortTimeout.backends.bulkhead(Server.INSTANCE).inFlight(), "permits in use");
+    assertEquals(0, shortTimeout.backends.bulkhead(Server.INSTANCE).inFlight(), "tickets in use");
     release.countDown();
     shortTimeout.close();
   }

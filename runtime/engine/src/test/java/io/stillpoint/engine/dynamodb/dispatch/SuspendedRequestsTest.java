@@ -99,7 +99,7 @@ class SuspendedRequestsTest {
         assertTrue(read.get(10, TimeUnit.SECONDS).body().utf8().contains("before"));
         assertEquals(1, fresh.commits.get());
         assertEquals(1, old.commits.get());
-        assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inFlight(), "permits in use");
+        assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inFlight(), "tickets in use");
         assertNull(server.backends.suspensions().find(Server.INSTANCE));
       }
     }

@@ -91,7 +91,7 @@ class TwoServersTest {
   /** The second server holds the lock and does nothing, as if it had paused. */
   @Test
   @Tag("RT-13")
-  void lockedKeyLeavesPermitsForOtherTables() throws Exception {
+  void lockedKeyLeavesRoomForOtherTables() throws Exception {
     first.create("other", false);
     AtomicReference<Batch> written = new AtomicReference<>();
     storage.onCommit =

@@ -11,30 +11,30 @@ import java.util.function.ToIntFunction;
  * with a semaphore, a waiting shard holds no thread, and its job keeps renewing its lease. No
  * method blocks. Thread-safe.
  */
-final class CallPermits {
+final class CallTickets {
   static final int UNLIMITED = Integer.MAX_VALUE;
 
   private final ToIntFunction<String> limits;
 
-  /** By URL, the open permits in the order of asking. The granted ones are therefore the first. */
-  private final Map<String, List<Permit>> queues = new HashMap<>();
+  /** By URL, the open tickets in the order of asking. The granted ones are therefore the first. */
+  private final Map<String, List<Ticket>> queues = new HashMap<>();
 
-  CallPermits(ToIntFunction<String> limits) {
+  CallTickets(ToIntFunction<String> limits) {
     this.limits = limits;
   }
 
   /**
-   * Joins a URL's queue. The caller must close the permit, granted or not.
+   * Joins a URL's queue. The caller must close the ticket, granted or not.
    *
    * @param onGrant runs on any thread, and must not block
    */
-  Permit request(String url, Runnable onGrant) {
-    Permit permit = new Permit(url, onGrant);
+  Ticket request(String url, Runnable onGrant) {
+    Ticket ticket = new Ticket(url, onGrant);
     synchronized (this) {
-      queues.computeIfAbsent(url, unused -> new ArrayList<>()).add(permit);
+      queues.computeIfAbsent(url, unused -> new ArrayList<>()).add(ticket);
     }
     grant(url).forEach(Runnable::run);
-    return permit;
+    return ticket;
   }
 
   boolean isLimited(String url) {
@@ -43,31 +43,31 @@ final class CallPermits {
 
   /** Returns the listeners, which the caller runs without the lock. */
   private synchronized List<Runnable> grant(String url) {
-    List<Permit> queue = queues.getOrDefault(url, List.of());
+    List<Ticket> queue = queues.getOrDefault(url, List.of());
     List<Runnable> listeners = new ArrayList<>();
-    for (Permit permit : queue.subList(0, Math.min(queue.size(), limits.applyAsInt(url)))) {
-      if (!permit.granted) {
-        permit.granted = true;
-        listeners.add(permit.onGrant);
+    for (Ticket ticket : queue.subList(0, Math.min(queue.size(), limits.applyAsInt(url)))) {
+      if (!ticket.granted) {
+        ticket.granted = true;
+        listeners.add(ticket.onGrant);
       }
     }
     return listeners;
   }
 
-  private synchronized void remove(Permit permit) {
-    List<Permit> queue = queues.get(permit.url);
-    if (queue != null && queue.remove(permit) && queue.isEmpty()) {
-      queues.remove(permit.url);
+  private synchronized void remove(Ticket ticket) {
+    List<Ticket> queue = queues.get(ticket.url);
+    if (queue != null && queue.remove(ticket) && queue.isEmpty()) {
+      queues.remove(ticket.url);
     }
   }
 
   /** A place in a URL's queue, and then the right to one call. */
-  final class Permit implements AutoCloseable {
+  final class Ticket implements AutoCloseable {
     private final String url;
     private final Runnable onGrant;
     private volatile boolean granted;
 
-    private Permit(String url, Runnable onGrant) {
+    private Ticket(String url, Runnable onGrant) {
       this.url = url;
       this.onGrant = onGrant;
     }

@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("DEV-3")
-class CallPermitsTest {
-  private final CallPermits permits = new CallPermits(url -> 1);
+class CallTicketsTest {
+  private final CallTickets tickets = new CallTickets(url -> 1);
   private final List<String> granted = new ArrayList<>();
 
-  private CallPermits.Permit request(String name) {
-    return permits.request("url", () -> granted.add(name));
+  private CallTickets.Ticket request(String name) {
+    return tickets.request("url", () -> granted.add(name));
   }
 
   @Test
@@ -29,7 +29,7 @@ class CallPermitsTest {
   }
 
   @Test
-  void freesNoPlaceWhenWaiterLeavesOrPermitClosesTwice() {
+  void freesNoPlaceWhenWaiterLeavesOrTicketClosesTwice() {
     var a = request("a");
     request("b");
     var c = request("c");
@@ -43,6 +43,6 @@ class CallPermitsTest {
   @Test
   void countsEachUrlByItself() {
     request("a");
-    assertTrue(permits.request("other", () -> {}).isGranted());
+    assertTrue(tickets.request("other", () -> {}).isGranted());
   }
 }
