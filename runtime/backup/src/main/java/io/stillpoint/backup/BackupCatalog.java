@@ -3,6 +3,7 @@ package io.stillpoint.backup;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.config.StoreLocation;
 import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.BackupReader;
@@ -177,9 +178,8 @@ public final class BackupCatalog {
    *
    * @param prune whether to remove the entries of backups whose manifests are gone
    */
-  public SyncResult sync(boolean prune) {
-    String location = stores.settings().store().text();
-    ReadableStore store = stores.store(stores.settings(location));
+  SyncResult sync(StoreLocation at, ReadableStore store, boolean prune) {
+    String location = at.text();
     metadata.list(COLLECTION, key(location, ""), this::decode).stream()
         .filter(row -> !row.isInPlace(location))
         .forEach(row -> metadata.delete(COLLECTION, row.key()));

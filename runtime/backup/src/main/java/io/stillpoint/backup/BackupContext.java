@@ -70,7 +70,7 @@ public record BackupContext(
     return store;
   }
 
-  private BackupSettings settings(BackupJob job) {
+  BackupSettings settings(BackupJob job) {
     return stores.settings(job.require(BackupJob.Parameter.STORE));
   }
 

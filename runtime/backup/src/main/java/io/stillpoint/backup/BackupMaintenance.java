@@ -4,6 +4,7 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Epoch;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
+import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.config.StoreLocation;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.store.BackupException;
@@ -62,9 +63,10 @@ public final class BackupMaintenance {
     return catalog;
   }
 
-  /** Makes the catalog match the store, on the calling thread. */
+  /** Makes the catalog match the store, on the calling thread. Fails if it is not mounted. */
   public BackupCatalog.SyncResult sync() {
-    return catalog.sync(true);
+    BackupSettings settings = context.stores().settings();
+    return catalog.sync(settings.store(), context.owner().readable(settings), true);
   }
 
   private void run() {
@@ -120,11 +122,15 @@ public final class BackupMaintenance {
   }
 
   private void syncOnce() {
-    StoreLocation location = context.stores().settings().store();
+    BackupSettings settings = context.stores().settings();
+    StoreLocation location = settings.store();
     // A failover can lose a catalog entry although it loses neither a stamp nor a token.
     Epoch epoch = context.host().metadata().call(CoordinationStore::epoch);
     if (!location.equals(synced) || !epoch.equals(syncedEpoch)) {
-      catalog.sync(false).problems().forEach(problem -> LOG.warn("{}", problem));
+      catalog
+          .sync(location, context.stores().store(settings), false)
+          .problems()
+          .forEach(problem -> LOG.warn("{}", problem));
       synced = location;
       syncedEpoch = epoch;
     }

@@ -233,24 +233,7 @@ public final class BackupService implements AutoCloseable {
     if (source != null) {
       return context.open(source);
     }
-    requireMountedStore();
-    return stores().store();
-  }
-
-  /**
-   * Rejects a store that has lost this deployment's claim, because it would seem to be empty.
-   * Accepts any while the metadata store is unavailable, when reading backups matters most.
-   */
-  public void requireMountedStore() {
-    Optional<Decision> refused;
-    try {
-      refused = findRefusal(SOURCE_WAIT);
-    } catch (StorageException | ServiceException e) {
-      return;
-    }
-    if (refused.isPresent() && refused.get().code() == Decision.Code.CLAIM_MISSING) {
-      throw new BackupException(refused.get().message(), true, null);
-    }
+    return owner().readable(stores().settings());
   }
 
   /** Returns the only way to write to the backup store or a bucket. */
@@ -553,7 +536,6 @@ public final class BackupService implements AutoCloseable {
       return withLocation(request).with(Parameter.DEPLOYMENT, deployment());
     } else if (request.kind() == Kind.RESTORE) {
       requireReadableStore();
-      requireMountedStore();
     } else if (request.kind() == Kind.BACKUP || request.kind() == Kind.DELETE) {
       requireWritableStore();
     }

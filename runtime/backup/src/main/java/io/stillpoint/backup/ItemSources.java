@@ -42,9 +42,10 @@ final class ItemSources {
           : archives.open(store, archive);
     }
     if (job.get(Parameter.SOURCE) == null) {
-      return openBackup(context.store(job), job.requireFolder());
+      return openBackup(context.owner().readable(context.settings(job)), job.requireFolder());
     }
-    return archives.open(context.stores().store(), job.require(Parameter.SOURCE));
+    ReadableStore store = context.owner().readable(context.stores().settings());
+    return archives.open(store, job.require(Parameter.SOURCE));
   }
 
   /**

@@ -64,9 +64,9 @@ class BackupKillTest {
   private static void assertNothingHalfDoneIsVisible(
       BackupStep step, Path folder, TestBackend backend) {
     try (TestEngine engine = TestEngine.on(backend)) {
-      BackupCatalog catalog =
-          new BackupCatalog(engine.host, BackupStores.of(folder, Map.of(), null));
-      catalog.sync(false);
+      BackupStores stores = BackupStores.of(folder, Map.of(), null);
+      BackupCatalog catalog = new BackupCatalog(engine.host, stores);
+      catalog.sync(stores.settings().store(), stores.store(), false);
       boolean restoring =
           step.compareTo(BackupStep.TABLE_CREATED) >= 0 && step != BackupStep.MANIFEST_DELETED;
       assertEquals(

@@ -2,6 +2,7 @@ package io.stillpoint.backup;
 
 import static io.stillpoint.backup.BackupServer.assertContains;
 import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -82,6 +83,32 @@ class StoreClaimTest extends DeploymentsFixture {
     production.saver.run();
     assertEquals(Optional.empty(), production.saver.problem());
     production.expect(production.backups.restore(backup, "Copy", null), "COMPLETED");
+  }
+
+  @Test
+  void restoreWaitsWhileTheStoreIsNotMounted() throws IOException {
+    String backup = backUp(production, "Music");
+    Path elsewhere = folder.resolve("unmounted");
+    production.onStep =
+        step -> {
+          if (step == BackupStep.TABLE_CREATED) {
+            production.onStep = later -> {};
+            assertTrue(store.toFile().renameTo(elsewhere.toFile()));
+          }
+        };
+
+    String id = production.backups.restore(backup, "Copy", null);
+
+    await(
+        "the restore waits for the store",
+        () ->
+            production.jobs.list().stream()
+                .anyMatch(
+                    job ->
+                        job.id().equals(id)
+                            && job.problem().orElse("").contains("is unavailable")));
+    Files.move(elsewhere, store);
+    production.expect(id, "COMPLETED");
   }
 
   @Test

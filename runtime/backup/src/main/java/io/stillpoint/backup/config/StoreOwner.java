@@ -5,6 +5,7 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.RecordCodec;
@@ -161,6 +162,26 @@ public final class StoreOwner {
   private StoreCheck.Rivals rivals(@Nullable OwnerToken silent) {
     return (deployment, own, stored) ->
         Activity.of(contested.get().equals(deployment + "/" + own.nonce()), stored.equals(silent));
+  }
+
+  // Reading
+
+  /**
+   * Opens a store for reading, unless it has lost this deployment's claim: a folder that is not
+   * mounted would seem to be empty. Opens any store that cannot be checked, because reading backups
+   * matters most while the metadata store is unavailable.
+   */
+  public ReadableStore readable(BackupSettings settings) {
+    Decision decision;
+    try {
+      decision = examine(settings).decision();
+    } catch (BackupException | StorageException | ServiceException e) {
+      return stores.store(settings);
+    }
+    if (decision.code() == Code.CLAIM_MISSING) {
+      throw new BackupException(decision.message(), true, null);
+    }
+    return stores.store(settings);
   }
 
   // Writing

@@ -165,10 +165,10 @@ public final class ContinuousBackups implements AutoCloseable {
   /**
    * Reads the archives of all tables that have had a name, which may be lost. Blocks.
    *
-   * @throws BackupException if the store fails
+   * @throws BackupException if the store fails or is not mounted
    */
   public TableArchives archives(String account, String table) {
-    ReadableStore store = stores.store();
+    ReadableStore store = owner.readable(stores.settings());
     Listing<Archive> listing = Listing.archives(store, account, table);
     // The saved states are large, and add only what this server does not know about timelines.
     boolean needsStates =

@@ -184,12 +184,7 @@ public final class BackupAdmin implements Backups {
 
   @Override
   public SyncSummary sync() {
-    BackupCatalog.SyncResult result =
-        run(
-            () -> {
-              service.requireMountedStore();
-              return service.maintenance().sync();
-            });
+    BackupCatalog.SyncResult result = run(service.maintenance()::sync);
     return new SyncSummary(result.added(), result.removed(), result.problems());
   }
 

@@ -217,7 +217,6 @@ final class ContinuousBackupOperations {
     String name = source.name();
     Instant time = request.time();
     TableArchives all = callStore(() -> service.continuous().archives(account, name));
-    service.requireMountedStore();
     Optional<TableDefinition> existing = findUnlessArchived(source, all, context);
     TableArchives archives = existing.map(all::withoutDisabled).orElse(all);
     Optional<RecoveryWindow> selected =
