@@ -1,6 +1,5 @@
 package io.stillpoint.backup;
 
-import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
@@ -8,16 +7,13 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupJob.Kind;
 import io.stillpoint.backup.BackupJob.Parameter;
 import io.stillpoint.backup.admin.SourceStore;
-import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.config.BackupStores;
-import io.stillpoint.backup.config.Examination;
 import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.continuous.ContinuousBackups;
 import io.stillpoint.backup.continuous.LogPins;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.ItemSource;
-import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.admin.Problem;
@@ -27,9 +23,7 @@ import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.RecordSigner;
-import io.stillpoint.engine.deployment.ownership.Decision;
 import io.stillpoint.engine.deployment.signed.DeletionSigner;
-import io.stillpoint.engine.deployment.signed.OutsideEvidence;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobMonitor;
@@ -77,11 +71,6 @@ public final class BackupService implements AutoCloseable {
   private static final Duration SNAPSHOT_WAIT = Duration.ofSeconds(2);
   private static final Duration SOURCE_WAIT = Duration.ofSeconds(4);
 
-  private static final Duration OWNER_WAIT = Duration.ofSeconds(5);
-
-  /** A running deployment saves its state at least every minute. */
-  private static final Duration RECENT_SAVE = Duration.ofMinutes(2);
-
   /** How often a waiting request checks whether another server has started its job. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -91,6 +80,7 @@ public final class BackupService implements AutoCloseable {
   private final ItemSources sources;
   private final ContinuousBackups continuous;
   private final StoreCalls storeCalls;
+  private final StorePreconditions preconditions;
   private final LogPins pins;
 
   /** Wakes the requests that wait for their jobs to start, by job ID. */
@@ -133,6 +123,7 @@ public final class BackupService implements AutoCloseable {
     this.context = context;
 
     storeCalls = new StoreCalls(context.host().clock());
+    preconditions = new StorePreconditions(context, storeCalls);
     continuous = new ContinuousBackups(context.host(), context.stores(), context.owner(), monitor);
     sources = new ItemSources(context, continuous);
     pins =
@@ -156,36 +147,12 @@ public final class BackupService implements AutoCloseable {
     return new BackupService(context, monitor, lease);
   }
 
-  /** See {@link OutsideEvidence#suspectsRollbackSince}. */
-  public boolean suspectsRollbackSince(Instant accepted) {
-    return context.host().timelines().isBeforeStart(accepted)
-        && (awaitsSettings()
-            || storeCalls.call(Deadline.after(OWNER_WAIT), this::isBehindStore).orElse(false));
-  }
-
-  private boolean awaitsSettings() {
-    try {
-      return owner().opening(stores().settings()).code() == Decision.Code.AWAITING_SETTINGS;
-    } catch (BackupException e) {
-      return stores().lacksDeclaredStore();
-    }
-  }
-
-  private boolean isBehindStore() {
-    try {
-      Examination seen = owner().examine(stores().settings());
-      return seen.code().isFork() && !seen.newTimeline();
-    } catch (BackupException e) {
-      return false;
-    }
-  }
-
   private JobHandler resume(BackupJob job, JobHandler.Attempt attempt) {
     return switch (job.kind()) {
       case BACKUP, EXPORT ->
           new WriteHandler(context, job, attempt, compressors, sources, pins, () -> onStarted(job));
       case RESTORE, IMPORT ->
-          new LoadHandler(context, job, attempt, sources, this::suspectsRollbackSince);
+          new LoadHandler(context, job, attempt, sources, preconditions::suspectsRollbackSince);
       case DELETE -> new DeleteHandler(context, job, attempt);
       case VERIFY -> new VerifyHandler(context, job, attempt, continuous);
     };
@@ -241,6 +208,10 @@ public final class BackupService implements AutoCloseable {
     return context.owner();
   }
 
+  public StorePreconditions preconditions() {
+    return preconditions;
+  }
+
   public StoreCalls storeCalls() {
     return storeCalls;
   }
@@ -256,31 +227,6 @@ public final class BackupService implements AutoCloseable {
   /** Returns the ID under which this deployment saves its state. */
   public String deployment() {
     return context.host().deploymentId();
-  }
-
-  /**
-   * Deletes the saved state of a deployment that is gone, so that its archives can expire.
-   *
-   * @throws BackupException if the store does not know the deployment, or it may still run
-   */
-  public void deleteDeployment(String id) {
-    BackupSettings settings = stores().settings();
-    ReadableStore store = stores().store(settings);
-    // The clock can only refuse. A deployment that does run reports that its claim is missing.
-    boolean recent =
-        SavedState.loadIntact(store, id)
-            .filter(state -> Duration.between(state.time(), now()).abs().compareTo(RECENT_SAVE) < 0)
-            .isPresent();
-    if (recent || id.equals(deployment())) {
-      throw new BackupException(
-          "The deployment %s is in use. Its saved state can be deleted %d minutes after it has stopped."
-              .formatted(id, RECENT_SAVE.toMinutes()));
-    }
-    if (id.contains(".") || !SavedState.delete(owner().writableToRemove(settings), id)) {
-      throw new BackupException(
-          "The store has no deployment '%s'. It has: %s."
-              .formatted(id, SavedState.deployments(store)));
-    }
   }
 
   /** Returns the ID of the table that has a name, even if its instance is unavailable. */
@@ -492,41 +438,6 @@ public final class BackupService implements AutoCloseable {
     return job;
   }
 
-  /**
-   * Rejects a store that this deployment may not write to, or that the other running servers cannot
-   * reach. Accepts one that is slow, or that the server is about to take over.
-   */
-  public void requireWritableStore() {
-    requireReadableStore();
-    Optional<Decision> refused = findRefusal(SOURCE_WAIT);
-    if (refused.isPresent()) {
-      throw new BackupException(refused.get().message(), true, null);
-    }
-  }
-
-  /** Returns why the store is refused. Returns empty also if the store fails or is too slow. */
-  public Optional<Decision> findRefusal(Duration wait) {
-    try {
-      return storeCalls
-          .call(Deadline.after(wait), () -> owner().examine(stores().settings()).decision())
-          .filter(decision -> decision.code().outcome() == Decision.Outcome.REFUSE);
-    } catch (BackupException e) {
-      return Optional.empty();
-    }
-  }
-
-  private void requireReadableStore() {
-    BackupSettings settings = stores().settings();
-    Decision opening = owner().opening(settings);
-    if (!opening.serves()) {
-      throw new BackupException(opening.message(), true, null);
-    } else if (settings.store().isRelative()
-        && context.host().metadata().call(CoordinationStore::hasOtherServers)) {
-      throw new BackupException(
-          "Several servers share the metadata store, but each has its own backup store. Set backup.store to a bucket or to the absolute path of a shared directory.");
-    }
-  }
-
   private BackupJob prepare(BackupJob request) {
     if (request.sourceStore() != null) {
       return request.with(Parameter.REGION, context.host().region());
@@ -535,9 +446,9 @@ public final class BackupService implements AutoCloseable {
       ReadableStore.requireInside(request.requireFolder());
       return withLocation(request).with(Parameter.DEPLOYMENT, deployment());
     } else if (request.kind() == Kind.RESTORE) {
-      requireReadableStore();
+      preconditions.requireReadable();
     } else if (request.kind() == Kind.BACKUP || request.kind() == Kind.DELETE) {
-      requireWritableStore();
+      preconditions.requireWritable();
     }
     return withLocation(request);
   }

@@ -107,7 +107,10 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
 
     try {
       if (!saver.hasRun()) {
-        service.findRefusal(FIRST_CHECK_WAIT).ifPresent(refused -> problems.add(refused.message()));
+        service
+            .preconditions()
+            .findRefusal(FIRST_CHECK_WAIT)
+            .ifPresent(refused -> problems.add(refused.message()));
       }
       problems.addAll(failures(service, host, BackupJob.Kind.BACKUP));
       failedDeletion().ifPresent(problems::add);

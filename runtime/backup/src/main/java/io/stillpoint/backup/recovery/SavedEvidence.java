@@ -57,7 +57,7 @@ public final class SavedEvidence implements OutsideEvidence {
 
   @Override
   public boolean suspectsRollbackSince(Instant accepted) {
-    return service.suspectsRollbackSince(accepted);
+    return service.preconditions().suspectsRollbackSince(accepted);
   }
 
   private boolean tryApply() {

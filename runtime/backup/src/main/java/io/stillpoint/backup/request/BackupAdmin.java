@@ -14,7 +14,9 @@ import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.continuous.Listing;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.ItemSource;
+import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.JobAction;
@@ -52,6 +54,9 @@ import org.osgi.service.component.annotations.Reference;
 /** Implements {@link Backups}, with the same validation as the API. */
 @Component(service = Backups.class)
 public final class BackupAdmin implements Backups {
+  /** A running deployment saves its state at least every minute. */
+  private static final Duration RECENT_SAVE = Duration.ofMinutes(2);
+
   private final BackupService service;
   private final BackupOperations operations;
   private final TableOperations tables;
@@ -177,9 +182,36 @@ public final class BackupAdmin implements Backups {
   public void deleteDeployment(String id) {
     run(
         () -> {
-          service.deleteDeployment(id);
+          deleteSavedState(id);
           return null;
         });
+  }
+
+  /**
+   * Deletes the saved state of a deployment that is gone, so that its archives can expire.
+   *
+   * @throws BackupException if the store does not know the deployment, or it may still run
+   */
+  private void deleteSavedState(String id) {
+    BackupSettings settings = service.stores().settings();
+    ReadableStore store = service.stores().store(settings);
+    // The clock can only refuse. A deployment that does run reports that its claim is missing.
+    boolean recent =
+        SavedState.loadIntact(store, id)
+            .filter(
+                state ->
+                    Duration.between(state.time(), service.now()).abs().compareTo(RECENT_SAVE) < 0)
+            .isPresent();
+    if (recent || id.equals(service.deployment())) {
+      throw new BackupException(
+          "The deployment %s is in use. Its saved state can be deleted %d minutes after it has stopped."
+              .formatted(id, RECENT_SAVE.toMinutes()));
+    }
+    if (id.contains(".") || !SavedState.delete(service.owner().writableToRemove(settings), id)) {
+      throw new BackupException(
+          "The store has no deployment '%s'. It has: %s."
+              .formatted(id, SavedState.deployments(store)));
+    }
   }
 
   @Override

@@ -83,7 +83,7 @@ final class ContinuousBackupOperations {
         context -> {
           find(request.table(), context);
           if (request.enabled()) {
-            service.requireWritableStore();
+            service.preconditions().requireWritable();
           } else {
             Optional<TableDefinition> sealed = service.skipSystemBackup(request.table(), context);
             if (sealed.isPresent()) {

@@ -48,7 +48,7 @@ record SeedLoader(
     Seed seed = Seed.read(paths, new Parameters(host.region(), parameters), this::define);
     if (seed.tables().stream()
         .anyMatch(table -> ChangeLogSettings.of(define(table)).hasRecovery())) {
-      service.requireWritableStore();
+      service.preconditions().requireWritable();
     }
     return seed;
   }
