@@ -38,15 +38,15 @@ final class PageReader {
   private final ReadOffloader offloader;
   private final ItemEvaluator evaluator;
   private final KeyReadLimiter limiter;
+
+  /** The request's deadline. */
+  private final Deadline deadline;
+
   private final List<ReadItem> items = new ArrayList<>();
   private final List<Long> fetchedSizes = new ArrayList<>();
 
   @SuppressWarnings("NullAway.Init") // Set by read(), which is called once and calls the rest.
   private PageBounds bounds;
-
-  /** The request's deadline, which limits evaluation. A backend read may have an earlier one. */
-  @SuppressWarnings("NullAway.Init") // Set by read() too.
-  private Deadline requestDeadline;
 
   private boolean readsValues;
   private boolean sawLargeItem;
@@ -64,7 +64,8 @@ final class PageReader {
       StorageEngine storage,
       ReadOffloader offloader,
       ItemEvaluator evaluator,
-      KeyReadLimiter limiter) {
+      KeyReadLimiter limiter,
+      Deadline deadline) {
     this.evaluator = evaluator;
     this.source = source;
     this.selection = ResultSelection.of(source, spec.select(), spec.filter(), spec.projection());
@@ -74,12 +75,11 @@ final class PageReader {
     this.storage = storage;
     this.offloader = offloader;
     this.limiter = limiter;
+    this.deadline = deadline;
   }
 
   /** Reads from the start of a range until the page is full. A null range yields an empty page. */
-  CompletionStage<ItemPage> read(
-      @Nullable KeyRange range, MemoryBudget.Reservation memory, Deadline deadline) {
-    requestDeadline = deadline;
+  CompletionStage<ItemPage> read(@Nullable KeyRange range, MemoryBudget.Reservation memory) {
     bounds = new PageBounds(spec.limit(), readsValues ? memory : null);
     remaining = range;
     KeyRange.Segment segment = range == null ? null : range.segment();
@@ -88,16 +88,16 @@ final class PageReader {
             ? offloader.reservePage(memory, deadline)
             : CompletableFuture.completedFuture(null);
     return reserved
-        .thenCompose(held -> segment == null ? fill(deadline) : fillSegment(segment, deadline))
+        .thenCompose(held -> segment == null ? fill(deadline) : fillSegment(segment))
         .thenCompose(
             filled -> {
               if (!mayHaveEndedEarly()) {
                 return Stages.completed(toPage(range, segment));
               }
               PageReader again =
-                  new PageReader(source, spec, storage, offloader, evaluator, limiter);
+                  new PageReader(source, spec, storage, offloader, evaluator, limiter, deadline);
               again.readsValues = true;
-              return again.read(range, memory, deadline);
+              return again.read(range, memory);
             });
   }
 
@@ -127,16 +127,16 @@ final class PageReader {
         fetchedSizes);
   }
 
-  /** Adds the remaining entries until the page is full. */
-  private CompletionStage<Void> fill(Deadline deadline) {
-    Deadline halfway = halfway(deadline);
+  /** Adds the remaining entries until the page is full. Backend calls end at the given limit. */
+  private CompletionStage<Void> fill(Deadline backendLimit) {
+    Deadline halfway = halfway(backendLimit);
     return Stages.loop(
         () -> {
           // A short page lets the client progress through a range of mostly deleted entries.
           if (remaining == null || bounds.isFull() || (last != null && halfway.hasPassed())) {
             return Stages.completed(false);
           }
-          return readNext(bounds.remainingEntries(), null, deadline);
+          return readNext(bounds.remainingEntries(), null, backendLimit);
         });
   }
 
@@ -145,7 +145,7 @@ final class PageReader {
    * and reports no position if it runs out of time. The engine then takes over, so that every
    * request makes progress.
    */
-  private CompletionStage<Void> fillSegment(KeyRange.Segment segment, Deadline deadline) {
+  private CompletionStage<Void> fillSegment(KeyRange.Segment segment) {
     long quarter = deadline.remainingNanos() / 4;
     Deadline backendLimit = new Deadline(deadline.nanoTime() - 2 * quarter);
     Deadline stop = new Deadline(deadline.nanoTime() - quarter);
@@ -157,13 +157,12 @@ final class PageReader {
           if (!(failure instanceof TransientException) || backendLimit.remainingNanos() > quarter) {
             throw failure;
           }
-          return filterSegment(segment, stop, deadline);
+          return filterSegment(segment, stop);
         });
   }
 
   /** Reads all segments and keeps one, until the page is full or {@code stop} has passed. */
-  private CompletionStage<Void> filterSegment(
-      KeyRange.Segment segment, Deadline stop, Deadline deadline) {
+  private CompletionStage<Void> filterSegment(KeyRange.Segment segment, Deadline stop) {
     remaining = new KeyRange.OfSpace(((KeyRange.OfSpace) requireNonNull(remaining)).from(), null);
     return Stages.loop(
         () ->
@@ -177,9 +176,9 @@ final class PageReader {
    * @param only the segment whose entries to keep, or null to keep all
    */
   private CompletionStage<Boolean> readNext(
-      int limit, KeyRange.@Nullable Segment only, Deadline deadline) {
+      int limit, KeyRange.@Nullable Segment only, Deadline backendLimit) {
     return storage
-        .range(request(requireNonNull(remaining), limit), deadline)
+        .range(request(requireNonNull(remaining), limit), backendLimit)
         .thenCompose(
             page -> {
               List<Entry> kept =
@@ -192,7 +191,7 @@ final class PageReader {
                 return Stages.completed(false);
               }
               return selection.fetchesItems() && !kept.isEmpty()
-                  ? fetchAndAdvance(page, kept, deadline)
+                  ? fetchAndAdvance(page, kept, backendLimit)
                   : evaluate(
                       kept,
                       () -> {
@@ -202,9 +201,10 @@ final class PageReader {
             });
   }
 
-  private CompletionStage<Boolean> fetchAndAdvance(Page page, List<Entry> kept, Deadline deadline) {
+  private CompletionStage<Boolean> fetchAndAdvance(
+      Page page, List<Entry> kept, Deadline backendLimit) {
     return new BaseItemFetcher(source, spec.consistent(), storage, limiter, bounds)
-        .fetch(kept, deadline)
+        .fetch(kept, backendLimit)
         .thenCompose(
             fetched ->
                 fetched.isEmpty()
@@ -215,16 +215,16 @@ final class PageReader {
   private CompletionStage<Boolean> evaluate(List<Entry> entries, Supplier<Boolean> step) {
     String account = source.table().definition().account();
     return evaluator.run(
-        account, requestDeadline, ReadOffloader.storedBytes(entries), selection.weight(), step);
+        account, deadline, ReadOffloader.storedBytes(entries), selection.weight(), step);
   }
 
-  private static Deadline halfway(Deadline deadline) {
-    return new Deadline(deadline.nanoTime() - deadline.remainingNanos() / 2);
+  private static Deadline halfway(Deadline end) {
+    return new Deadline(end.nanoTime() - end.remainingNanos() / 2);
   }
 
   /** Adds the items of the first entries, and returns whether to read on after those. */
   private boolean addFetched(Page page, List<Entry> kept, List<Entry> fetched) {
-    Deadline halfway = halfway(requestDeadline);
+    Deadline halfway = halfway(deadline);
     List<Entry> entries = kept.subList(0, fetched.size());
     Page covered = entries.size() == kept.size() ? page : new Page(entries, true);
     List<FetchedPage.Row> rows =
@@ -272,7 +272,7 @@ final class PageReader {
   }
 
   private void addEntries(List<Entry> entries) {
-    Deadline halfway = halfway(requestDeadline);
+    Deadline halfway = halfway(deadline);
     for (int i = 0; i < entries.size() && !bounds.isFull(); i++) {
       StoredItem item = source.item(entries.get(i));
       add(entries.get(i), item, item.size());
@@ -300,10 +300,10 @@ final class PageReader {
         storedBytes);
     scannedBytes += entrySize;
     if (selection.filter() == null
-        || selection.filter().test(item.attributes(filterAttributes), requestDeadline)) {
+        || selection.filter().test(item.attributes(filterAttributes), deadline)) {
       count++;
       if (!selection.countOnly()) {
-        items.add(ReadItem.of(item, selection.projection(), requestDeadline));
+        items.add(ReadItem.of(item, selection.projection(), deadline));
       }
     }
   }

@@ -70,12 +70,12 @@ public final class RangeReader {
             IndexKeys.requireScalarKeys(table.definition(), spec.projection().attributes());
           }
           requireNonKeyFilter(source, spec.filter());
-          PageReader reader = new PageReader(source, spec, storage, offloader, evaluator, limiter);
+          PageReader reader =
+              new PageReader(
+                  source, spec, storage, offloader, evaluator, limiter, context.deadline());
           requireProjectedFilter(source, spec.filter());
           meter.admitPage(table, source.index(), condition.partition());
-          return reader
-              .read(range, context.memory(), context.deadline())
-              .thenApply(page -> charge(table, page, spec));
+          return reader.read(range, context.memory()).thenApply(page -> charge(table, page, spec));
         });
   }
 
@@ -94,10 +94,12 @@ public final class RangeReader {
           ScanOrderMarker marker =
               new ScanOrderMarker(table.definition().lineage().scanOrderSince());
           KeyRange range = scanRange(source, marker.strip(spec.startKey()), segment);
-          PageReader reader = new PageReader(source, spec, storage, offloader, evaluator, limiter);
+          PageReader reader =
+              new PageReader(
+                  source, spec, storage, offloader, evaluator, limiter, context.deadline());
           meter.admitPage(table, source.index(), List.of());
           return reader
-              .read(range, context.memory(), context.deadline())
+              .read(range, context.memory())
               .thenApply(page -> marker.mark(charge(table, page, spec)));
         });
   }
