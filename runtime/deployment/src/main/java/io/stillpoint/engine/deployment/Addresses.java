@@ -24,7 +24,7 @@ final class Addresses {
    * same when the folder moves.
    */
   static String of(InstanceProperties instance, String server, @Nullable Path folder) {
-    if (instance.updateMode() == UpdateMode.OVERLAPPING || folder == null) {
+    if (instance.behavior().updateMode() == UpdateMode.OVERLAPPING || folder == null) {
       return instance.location();
     }
     String relative = withoutFolder(instance.location(), folder);

@@ -65,7 +65,7 @@ public final class InstanceChecker implements InstanceChecks {
     InstanceProperties declared = InstanceProperties.of(properties);
     CompatibilityCheck.Subject subject =
         new CompatibilityCheck.Subject(
-            storage, snapshots, declared.scanOrder(), declared.concurrency());
+            storage, snapshots, declared.behavior().scanOrder(), declared.capacity().concurrency());
     CompatibilityCheck check =
         new CompatibilityCheck(subject, false, clock.instant(), Deadline.after(TIMEOUT));
     // Until the home is verified, nothing shows that the database is not another deployment's.

@@ -42,8 +42,8 @@ public final class InstanceProbes {
         new CompatibilityCheck.Subject(
             lease.unguarded(),
             snapshots.unguarded(instance),
-            instance.scanOrder(),
-            instance.concurrency());
+            instance.behavior().scanOrder(),
+            instance.capacity().concurrency());
     return new CompatibilityCheck(subject, writable, clock.instant(), deadline);
   }
 

@@ -91,7 +91,7 @@ public final class Timelines {
     }
 
     boolean shared() {
-      return properties.updateMode() == UpdateMode.OVERLAPPING;
+      return properties.behavior().updateMode() == UpdateMode.OVERLAPPING;
     }
 
     /** Leases for one call, so that a slow database cannot hold up a move of the store. */

@@ -178,7 +178,7 @@ public final class SnapshotSource {
 
   private boolean snapshotsTakeSlots(String instance) {
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
-      return lease.properties().snapshotsTakeSlots();
+      return lease.properties().capacity().snapshotsTakeSlots();
     }
   }
 

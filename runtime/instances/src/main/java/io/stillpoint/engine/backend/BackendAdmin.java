@@ -93,24 +93,24 @@ public final class BackendAdmin implements Backends {
       LOG.debug("Cannot read the limits of '{}'", instance, e);
     }
     List<String> holders = budget.holders(instance);
-    int freeSlots = Math.max(0, properties.slots() - holders.size());
+    int freeSlots = Math.max(0, properties.capacity().slots() - holders.size());
     return new BackendDetails(
         summary(state),
-        properties.bundleId(),
-        properties.contract(),
-        properties.updateMode().name().toLowerCase(Locale.ROOT),
+        properties.provider().bundleId(),
+        properties.provider().contract(),
+        properties.behavior().updateMode().name().toLowerCase(Locale.ROOT),
         directory.bulkhead(instance).limit(),
         directory.bulkhead(instance).inFlight(),
         directory.bulkhead(instance).waiting(),
         limits == null ? OptionalLong.empty() : OptionalLong.of(limits.maxBatchEntries()),
         limits == null ? OptionalLong.empty() : OptionalLong.of(limits.maxBatchBytes()),
-        properties.permits(),
+        properties.capacity().permits(),
         limits == null ? OptionalLong.empty() : OptionalLong.of(limits.freePermits()),
-        properties.slots(),
+        properties.capacity().slots(),
         limits == null ? OptionalLong.empty() : OptionalLong.of(freeSlots),
         holders,
         budget.waiters(instance),
-        properties.controlPlaneDelay(),
+        properties.behavior().controlPlaneDelay(),
         gauges,
         primary,
         warnings);
@@ -133,11 +133,13 @@ public final class BackendAdmin implements Backends {
     return new BackendSummary(
         properties.name(),
         properties.backend(),
-        properties.bundleId() < 0 ? "" : bundleNames.apply(properties.bundleId()),
+        properties.provider().bundleId() < 0
+            ? ""
+            : bundleNames.apply(properties.provider().bundleId()),
         status(state),
         state.isServing() ? properties.reason() : state.problem(),
         properties.name().equals(settings.current().home()),
         properties.durable(),
-        properties.scanOrder().name().toLowerCase(Locale.ROOT));
+        properties.behavior().scanOrder().name().toLowerCase(Locale.ROOT));
   }
 }

@@ -143,7 +143,7 @@ public class BackendDirectory {
     Registration<StorageEngine> current = services.storage(instance);
     return current == null
         ? InstanceProperties.DEFAULT_CONTROL_PLANE_DELAY
-        : current.properties().controlPlaneDelay();
+        : current.properties().behavior().controlPlaneDelay();
   }
 
   /** Returns the longest duration of a write pause of the copy on an instance (RT-5). */
@@ -152,7 +152,7 @@ public class BackendDirectory {
         Stream.of(instance, paused.peer())
             .map(services::storage)
             .filter(Objects::nonNull)
-            .map(current -> current.properties().pauseBudget())
+            .map(current -> current.properties().behavior().pauseBudget())
             .max(Comparator.naturalOrder())
             .orElse(Duration.ofMillis(InstanceProperties.MIN_PAUSE_MILLIS));
     return new Backoff(declared, Duration.ofMillis(InstanceProperties.MAX_PAUSE_MILLIS))
@@ -162,7 +162,7 @@ public class BackendDirectory {
   /** Returns whether an instance declares that deleted entries do not keep slowing its reads. */
   public boolean purgesDeletedEntries(String instance) {
     Registration<StorageEngine> current = services.storage(instance);
-    return current != null && current.properties().purgesDeletedEntries();
+    return current != null && current.properties().behavior().purgesDeletedEntries();
   }
 
   /** Returns whether an instance accepts calls. */
@@ -174,7 +174,8 @@ public class BackendDirectory {
   /** Returns whether other servers may be using the instance's database. */
   public boolean isShared(String instance) {
     Registration<StorageEngine> current = services.storage(instance);
-    return current != null && current.properties().updateMode() == UpdateMode.OVERLAPPING;
+    return current != null
+        && current.properties().behavior().updateMode() == UpdateMode.OVERLAPPING;
   }
 
   /** Returns whether an instance serves, and its backend reports no problem. */

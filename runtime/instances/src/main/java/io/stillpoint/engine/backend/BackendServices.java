@@ -122,9 +122,9 @@ public final class BackendServices implements AutoCloseable {
   private StorageEngine guard(StorageEngine storage, InstanceProperties declared) {
     return new GuardedStorage(
         storage,
-        declared.scanOrder(),
+        declared.behavior().scanOrder(),
         monitor(declared.name()),
-        declared.nonBlocking() ? Runnable::run : handoffPool);
+        declared.behavior().nonBlocking() ? Runnable::run : handoffPool);
   }
 
   public void updateStorage(StorageEngine storage, Map<String, ?> properties) {
@@ -168,7 +168,7 @@ public final class BackendServices implements AutoCloseable {
 
   private static <S> List<S> servicesOf(long bundleId, ServiceCandidates<S> candidates) {
     return candidates.all().stream()
-        .filter(registration -> registration.properties().bundleId() == bundleId)
+        .filter(registration -> registration.properties().provider().bundleId() == bundleId)
         .map(Registration::service)
         .toList();
   }
@@ -282,7 +282,7 @@ public final class BackendServices implements AutoCloseable {
       LOG.error("{} The service is ignored.", e.getMessage());
       return;
     }
-    if (excluded.containsKey(declared.bundleId())) {
+    if (excluded.containsKey(declared.provider().bundleId())) {
       return;
     }
     InstanceServices services = findOrCreate(declared);
@@ -303,7 +303,8 @@ public final class BackendServices implements AutoCloseable {
   private InstanceServices findOrCreate(InstanceProperties declared) {
     // Names are never removed: the bulkhead must survive service replacement.
     return instances.computeIfAbsent(
-        declared.name(), name -> new InstanceServices(new Bulkhead(name, declared.concurrency())));
+        declared.name(),
+        name -> new InstanceServices(new Bulkhead(name, declared.capacity().concurrency())));
   }
 
   private <S> void update(
@@ -387,7 +388,7 @@ public final class BackendServices implements AutoCloseable {
   }
 
   static @Nullable String contractMismatch(InstanceProperties declared) {
-    if (isSupported(declared.contract())) {
+    if (isSupported(declared.provider().contract())) {
       return null;
     }
     return "The backend '"
@@ -395,7 +396,9 @@ public final class BackendServices implements AutoCloseable {
         + "' of the instance '"
         + declared.name()
         + "' was built for storage contract "
-        + (declared.contract().isEmpty() ? "(none declared)" : declared.contract())
+        + (declared.provider().contract().isEmpty()
+            ? "(none declared)"
+            : declared.provider().contract())
         + ", but this server implements "
         + BackendProperties.CONTRACT_VERSION
         + "; install a bundle built for "

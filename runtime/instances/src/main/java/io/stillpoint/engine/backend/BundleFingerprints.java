@@ -37,19 +37,19 @@ public final class BundleFingerprints implements BackendVersions {
 
   @Override
   public Optional<String> fingerprint(InstanceProperties instance) {
-    Bundle bundle = context.getBundle(instance.bundleId());
+    Bundle bundle = context.getBundle(instance.provider().bundleId());
     if (bundle == null) {
       return Optional.empty();
     }
     long modified = bundle.getLastModified();
-    Fingerprint known = byBundle.get(instance.bundleId());
+    Fingerprint known = byBundle.get(instance.provider().bundleId());
     if (known == null || known.modified() != modified) {
       known =
           new Fingerprint(
               modified,
               "%s %s %x"
                   .formatted(bundle.getSymbolicName(), bundle.getVersion(), checksum(bundle)));
-      byBundle.put(instance.bundleId(), known);
+      byBundle.put(instance.provider().bundleId(), known);
     }
     return Optional.of(known.text());
   }

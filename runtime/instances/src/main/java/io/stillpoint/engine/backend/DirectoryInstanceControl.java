@@ -37,7 +37,7 @@ public final class DirectoryInstanceControl implements InstanceControl {
   @Override
   public List<Instance> instances(long bundleId) {
     return directory.instances().stream()
-        .filter(state -> state.properties().bundleId() == bundleId)
+        .filter(state -> state.properties().provider().bundleId() == bundleId)
         .map(this::describe)
         .toList();
   }

@@ -41,7 +41,7 @@ final class GenericStores {
     return new Member(
         server.id(),
         instance.durable() ? server.marks().apply(instance.name()) : null,
-        instance.updateMode() == UpdateMode.OVERLAPPING);
+        instance.behavior().updateMode() == UpdateMode.OVERLAPPING);
   }
 
   @Nullable Registration<CoordinationStore> find(Registration<StorageEngine> storage) {

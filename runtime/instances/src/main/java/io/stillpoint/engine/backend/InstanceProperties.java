@@ -17,35 +17,22 @@ import org.osgi.framework.Constants;
  * The parsed service properties of an instance; {@link BackendProperties} documents each.
  *
  * @param name the instance name
- * @param bundleId the providing bundle, or -1 outside OSGi
- * @param configuration the PID of the instance's configuration; empty if undeclared
  * @param reason why the instance is not serving; may be empty
  * @param location the database, as the backend describes it; empty if it does not
  * @param databaseHosts see {@link InstanceSettings#DATABASE_HOSTS}; empty if undeclared
- * @param concurrency the maximum number of concurrent calls; at least 1
  */
 public record InstanceProperties(
     String name,
     String backend,
-    String contract,
-    long bundleId,
-    String configuration,
+    Provider provider,
     String location,
     String databaseHosts,
+    boolean durable,
     InstanceStatus status,
     Optional<String> reason,
     Optional<Objection> objection,
-    int concurrency,
-    int permits,
-    int slots,
-    boolean snapshotsTakeSlots,
-    UpdateMode updateMode,
-    boolean durable,
-    boolean nonBlocking,
-    boolean purgesDeletedEntries,
-    ScanOrder scanOrder,
-    Duration controlPlaneDelay,
-    Duration pauseBudget) {
+    Capacity capacity,
+    Behavior behavior) {
   static final long MIN_PAUSE_MILLIS = 250;
 
   /** Leaves a paused write most of its five seconds. */
@@ -55,6 +42,62 @@ public record InstanceProperties(
 
   /** Default minimum duration of a table state transition (DROP-10). */
   public static final Duration DEFAULT_CONTROL_PLANE_DELAY = Duration.ofMillis(250);
+
+  /**
+   * The bundle and configuration that provide an instance.
+   *
+   * @param bundleId -1 outside OSGi
+   * @param configuration the PID of the instance's configuration; empty if undeclared
+   */
+  public record Provider(long bundleId, String configuration, String contract) {
+    private static Provider of(Map<String, ?> properties) {
+      return new Provider(
+          number(properties, Constants.SERVICE_BUNDLEID, -1),
+          text(properties, Constants.SERVICE_PID, ""),
+          text(properties, BackendProperties.CONTRACT, ""));
+    }
+  }
+
+  /**
+   * How much an instance can do at once.
+   *
+   * @param concurrency the maximum number of concurrent calls; at least 1
+   */
+  public record Capacity(int concurrency, int permits, int slots, boolean snapshotsTakeSlots) {
+    private static Capacity of(Map<String, ?> properties) {
+      int slots = (int) number(properties, BackendProperties.SLOTS, 0);
+      return new Capacity(
+          (int) Math.max(1, number(properties, BackendProperties.CONCURRENCY, 64)),
+          (int) Math.max(0, number(properties, BackendProperties.PERMITS, 0)),
+          slots > 0 ? slots : DEFAULT_SLOTS,
+          flag(properties, InstanceSettings.SNAPSHOTS_TAKE_SLOTS));
+    }
+  }
+
+  /** The traits of an instance to which the engine adapts. */
+  public record Behavior(
+      UpdateMode updateMode,
+      boolean nonBlocking,
+      boolean purgesDeletedEntries,
+      ScanOrder scanOrder,
+      Duration controlPlaneDelay,
+      Duration pauseBudget) {
+    private static Behavior of(Map<String, ?> properties) {
+      long delay =
+          number(
+              properties,
+              BackendProperties.CONTROL_PLANE_DELAY,
+              DEFAULT_CONTROL_PLANE_DELAY.toMillis());
+      long pause = number(properties, BackendProperties.PAUSE_BUDGET, 0);
+      return new Behavior(
+          choice(properties, BackendProperties.UPDATE_MODE, UpdateMode.EXCLUSIVE),
+          flag(properties, BackendProperties.NON_BLOCKING),
+          flag(properties, InstanceSettings.PURGES_DELETED_ENTRIES),
+          choice(properties, BackendProperties.SCAN_ORDER, ScanOrder.TOKEN),
+          Duration.ofMillis(Math.max(0, delay)),
+          Duration.ofMillis(Math.max(MIN_PAUSE_MILLIS, Math.min(MAX_PAUSE_MILLIS, pause))));
+    }
+  }
 
   /**
    * Parses service properties. Only {@code stillpoint.instance} is required; omitted guarantees
@@ -72,42 +115,21 @@ public record InstanceProperties(
               + name
               + "'.");
     }
-    int slots = (int) number(properties, BackendProperties.SLOTS, 0);
     return new InstanceProperties(
         name,
         text(properties, BackendProperties.BACKEND, ""),
-        text(properties, BackendProperties.CONTRACT, ""),
-        number(properties, Constants.SERVICE_BUNDLEID, -1),
-        text(properties, Constants.SERVICE_PID, ""),
+        Provider.of(properties),
         text(properties, BackendProperties.LOCATION, ""),
         text(properties, InstanceSettings.DATABASE_HOSTS, ""),
+        flag(properties, BackendProperties.DURABLE),
         choice(properties, BackendProperties.STATUS, InstanceStatus.SERVING),
         Optional.of(text(properties, BackendProperties.STATUS_REASON, ""))
             .filter(declared -> !declared.isEmpty()),
         properties.get(BackendProperties.OBJECTION) instanceof Objection objection
             ? Optional.of(objection)
             : Optional.empty(),
-        (int) Math.max(1, number(properties, BackendProperties.CONCURRENCY, 64)),
-        (int) Math.max(0, number(properties, BackendProperties.PERMITS, 0)),
-        slots > 0 ? slots : DEFAULT_SLOTS,
-        Boolean.parseBoolean(text(properties, InstanceSettings.SNAPSHOTS_TAKE_SLOTS, "false")),
-        choice(properties, BackendProperties.UPDATE_MODE, UpdateMode.EXCLUSIVE),
-        Boolean.parseBoolean(text(properties, BackendProperties.DURABLE, "false")),
-        Boolean.parseBoolean(text(properties, BackendProperties.NON_BLOCKING, "false")),
-        Boolean.parseBoolean(text(properties, InstanceSettings.PURGES_DELETED_ENTRIES, "false")),
-        choice(properties, BackendProperties.SCAN_ORDER, ScanOrder.TOKEN),
-        Duration.ofMillis(
-            Math.max(
-                0,
-                number(
-                    properties,
-                    BackendProperties.CONTROL_PLANE_DELAY,
-                    DEFAULT_CONTROL_PLANE_DELAY.toMillis()))),
-        Duration.ofMillis(
-            Math.max(
-                MIN_PAUSE_MILLIS,
-                Math.min(
-                    MAX_PAUSE_MILLIS, number(properties, BackendProperties.PAUSE_BUDGET, 0)))));
+        Capacity.of(properties),
+        Behavior.of(properties));
   }
 
   /**
@@ -115,13 +137,17 @@ public record InstanceProperties(
    */
   public boolean isSameInstance(InstanceProperties other) {
     return name.equals(other.name)
-        && bundleId == other.bundleId
-        && configuration.equals(other.configuration);
+        && provider.bundleId == other.provider.bundleId
+        && provider.configuration.equals(other.provider.configuration);
   }
 
   private static String text(Map<String, ?> properties, String key, String defaultValue) {
     Object value = properties.get(key);
     return value == null ? defaultValue : value.toString();
+  }
+
+  private static boolean flag(Map<String, ?> properties, String key) {
+    return Boolean.parseBoolean(text(properties, key, "false"));
   }
 
   private static long number(Map<String, ?> properties, String key, long defaultValue) {

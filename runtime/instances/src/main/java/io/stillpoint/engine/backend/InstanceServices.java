@@ -35,7 +35,7 @@ final class InstanceServices {
   void updateBulkheadLimit() {
     Registration<StorageEngine> current = storage.current();
     if (current != null) {
-      bulkhead.concurrency(current.properties().concurrency());
+      bulkhead.concurrency(current.properties().capacity().concurrency());
     }
   }
 }

@@ -172,7 +172,7 @@ public final class JobBudget implements AutoCloseable {
     int share =
         current == null
             ? 1
-            : current.properties().slots() / 2 / Math.max(1, holders(instance).size());
+            : current.properties().capacity().slots() / 2 / Math.max(1, holders(instance).size());
     return Math.max(1, Math.min(share, Threads.forBackgroundWork()));
   }
 
@@ -296,7 +296,8 @@ public final class JobBudget implements AutoCloseable {
 
     private boolean tryAcquireHeapShare(String wanted) {
       Registration<StorageEngine> current = services.storage(wanted);
-      int limit = category.sharesPerInstance(current == null ? 0 : current.properties().slots());
+      int limit =
+          category.sharesPerInstance(current == null ? 0 : current.properties().capacity().slots());
       synchronized (JobBudget.this) {
         List<String> inUse =
             heapShares.entrySet().stream()
@@ -321,7 +322,7 @@ public final class JobBudget implements AutoCloseable {
         return true;
       }
       Registration<StorageEngine> current = services.storage(wanted);
-      int limit = current == null ? 1 : current.properties().slots();
+      int limit = current == null ? 1 : current.properties().capacity().slots();
       int usedByBackend = usedByBackend(wanted);
       synchronized (JobBudget.this) {
         if (instance == null) {

@@ -149,7 +149,7 @@ public record TableData(BackendDirectory backends, JobBudget budget, LocatedTabl
   /** Returns whether an instance scans in key order. */
   public static boolean isKeyOrdered(BackendDirectory backends, String instance) {
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
-      return lease.properties().scanOrder() == ScanOrder.KEY;
+      return lease.properties().behavior().scanOrder() == ScanOrder.KEY;
     }
   }
 
