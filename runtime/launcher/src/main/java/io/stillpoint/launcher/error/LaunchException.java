@@ -18,6 +18,11 @@ public class LaunchException extends Exception {
     return status;
   }
 
+  /** Creates the error for a start that a shutdown has overtaken. */
+  public static LaunchException stoppedEarly() {
+    return new LaunchException(ExitStatus.FAILED, "stopped before it was ready");
+  }
+
   /** Creates the error for an invalid command line. */
   public static LaunchException usage(String problem) {
     return new LaunchException(ExitStatus.USAGE, problem + " See --help for usage.");

@@ -155,7 +155,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
 
   private void requireActive() throws LaunchException {
     if (framework.getState() != Bundle.ACTIVE) {
-      throw new LaunchException(ExitStatus.FAILED, "stopped before it was ready");
+      throw LaunchException.stoppedEarly();
     }
   }
 

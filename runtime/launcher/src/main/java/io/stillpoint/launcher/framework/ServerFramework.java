@@ -282,7 +282,7 @@ public final class ServerFramework {
    */
   public void requireNotStopping() throws LaunchException {
     if (isStopping()) {
-      throw failed("stopped before it was ready");
+      throw LaunchException.stoppedEarly();
     }
   }
 

@@ -70,7 +70,7 @@ record CatalogProbe(StorageEngine storage, SnapshotProbes snapshots, Instant now
   private boolean isAbandoned(StoredTable table) {
     return ProbeTables.includes(table)
         && table.name().startsWith(ProbeTables.TEMPORARY)
-        && table.revision() < now.minus(ABANDONED).toEpochMilli();
+        && ProbeTables.changedAt(table).isBefore(now.minus(ABANDONED));
   }
 
   private void delete(StoredTable table) {

@@ -80,4 +80,9 @@ public final class ProbeTables {
     spaces.addAll(indexes);
     return new NewTable(id(name), SystemTables.ACCOUNT, name, spaces, DRAFT, now.toEpochMilli());
   }
+
+  /** Returns when a table was created or last altered. Both set its revision to the time. */
+  static Instant changedAt(StoredTable table) {
+    return Instant.ofEpochMilli(table.revision());
+  }
 }
