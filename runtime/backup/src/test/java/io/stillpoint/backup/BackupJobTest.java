@@ -23,6 +23,7 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.snapshot.OpenSnapshot;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
+import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.support.config.InstanceSettings;
 import java.io.IOException;
@@ -335,7 +336,9 @@ class BackupJobTest extends BackupFixture {
 
   private void useShortLease(BackupStep pause) {
     server.close();
-    server = new BackupServer(folder, backend, Duration.ofMillis(300));
+    server =
+        new BackupServer(
+            folder, backend, Duration.ofMillis(300), new TestClock(), BackupServer.SETTINGS);
     pauseAt(pause);
   }
 

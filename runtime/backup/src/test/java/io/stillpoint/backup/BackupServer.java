@@ -63,8 +63,8 @@ final class BackupServer implements AutoCloseable {
   /** The number of large items that fill three data files. */
   static final int LARGE_ITEMS = 30;
 
-  private static final Duration LEASE = Duration.ofMinutes(1);
-  private static final Map<String, String> SETTINGS =
+  static final Duration LEASE = Duration.ofMinutes(1);
+  static final Map<String, String> SETTINGS =
       Map.of("gzipLevel", "0", "bucket.files.location", "files");
 
   static final String SCHEMA =
@@ -101,20 +101,11 @@ final class BackupServer implements AutoCloseable {
   private final EngineService requests;
 
   BackupServer(Path folder, TestBackend backend) {
-    this(folder, backend, LEASE);
-  }
-
-  BackupServer(Path folder, TestBackend backend, Duration lease) {
-    this(folder, backend, lease, new TestClock(), SETTINGS);
+    this(folder, backend, LEASE, new TestClock(), SETTINGS);
   }
 
   /** The server may resume a job at once, so it needs its time and settings from the start. */
   BackupServer(
-      Path folder, TestBackend backend, TestClock clock, Map<String, String> storeSettings) {
-    this(folder, backend, LEASE, clock, storeSettings);
-  }
-
-  private BackupServer(
       Path folder,
       TestBackend backend,
       Duration lease,

@@ -55,7 +55,8 @@ abstract class DeploymentsFixture {
   BackupServer start(String name, TestBackend backend, Map<String, String> ownSettings) {
     TestClock clock = new TestClock();
     clock.advance(skipped);
-    BackupServer server = new BackupServer(folder.resolve(name), backend, clock, ownSettings);
+    BackupServer server =
+        new BackupServer(folder.resolve(name), backend, BackupServer.LEASE, clock, ownSettings);
     running.put(server, backend);
     return server;
   }
