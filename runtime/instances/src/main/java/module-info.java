@@ -30,6 +30,8 @@ module io.stillpoint.engine.instances {
       io.stillpoint.engine.rollouts,
       io.stillpoint.migration;
   exports io.stillpoint.engine.backend.guard to
+      io.stillpoint.engine,
+      io.stillpoint.engine.deployment,
       io.stillpoint.engine.rollouts;
   exports io.stillpoint.engine.backend.probe to
       io.stillpoint.engine,

@@ -22,6 +22,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.backend.guard.CommitPurpose;
 import io.stillpoint.engine.catalog.NoticeEntry.Closure;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.EngineClock;
@@ -168,7 +169,8 @@ final class NoticeBoard {
       Bytes value, TableRevision stamps, StorageEngine storage, Deadline deadline) {
     do {
       Batch batch = batchOf(stamps, Change.put(STAMPS, SPACE, ownKey, ownEntry, value));
-      CommitOutcome outcome = Stages.await(storage.commit(batch, deadline));
+      CommitOutcome outcome =
+          Stages.await(CommitPurpose.NOTICE.on(storage).commit(batch, deadline));
       if (outcome instanceof CommitOutcome.Applied) {
         ownEntry = Expectation.writtenBy(batch.writeId());
         return;
@@ -353,7 +355,7 @@ final class NoticeBoard {
       }
       for (Entry entry : expired) {
         Change delete = Change.delete(STAMPS, SPACE, entry.key(), Expectation.unchanged(entry));
-        Stages.await(storage.commit(batchOf(stamps, delete), deadline));
+        Stages.await(CommitPurpose.METADATA.on(storage).commit(batchOf(stamps, delete), deadline));
       }
     } catch (StorageException e) {
       LOG.debug("Cannot update the write notices of '{}': {}", instance, e.getMessage());

@@ -3,6 +3,7 @@ package io.stillpoint.engine.backend;
 import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.guard.CommitPurpose;
 import io.stillpoint.server.metadata.GenericStore;
 import io.stillpoint.server.metadata.Member;
 import io.stillpoint.support.config.Note;
@@ -32,7 +33,8 @@ final class GenericStores {
   }
 
   void attach(Registration<StorageEngine> storage) {
-    GenericStore store = new GenericStore(storage.guarded(), () -> member(storage.properties()));
+    StorageEngine records = CommitPurpose.METADATA.on(storage.guarded());
+    GenericStore store = new GenericStore(records, () -> member(storage.properties()));
     stores.put(storage, new Attached(store, storage.companion(store)));
   }
 

@@ -19,6 +19,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.backend.guard.CommitPurpose;
 import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Instant;
@@ -45,7 +46,7 @@ public final class StampEntry {
 
   private StampEntry(
       StorageEngine storage, EntryKey key, @Nullable TableRevision table, @Nullable Entry entry) {
-    this.storage = storage;
+    this.storage = CommitPurpose.METADATA.on(storage);
     this.key = key;
     this.table = table;
     this.entry = entry;

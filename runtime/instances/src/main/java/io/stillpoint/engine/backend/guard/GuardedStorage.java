@@ -8,7 +8,6 @@ import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
-import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.DeferredDrop;
@@ -28,7 +27,6 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.engine.backend.probe.ProbeTables;
-import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.metadata.GenericStore;
 import io.stillpoint.support.concurrent.Stages;
@@ -59,6 +57,7 @@ public final class GuardedStorage implements StorageEngine {
   private final BackendMonitor monitor;
   private final Executor starter;
   private final ResponseValidator validator;
+  private final CommitPurpose purpose;
 
   /**
    * Wraps a storage engine, whose calls the monitor then counts from zero.
@@ -72,7 +71,16 @@ public final class GuardedStorage implements StorageEngine {
     this.monitor = monitor;
     this.starter = starter;
     validator = new ResponseValidator(order);
+    purpose = CommitPurpose.DATA;
     monitor.resetCounters();
+  }
+
+  GuardedStorage(GuardedStorage original, CommitPurpose purpose) {
+    storage = original.storage;
+    monitor = original.monitor;
+    starter = original.starter;
+    validator = original.validator;
+    this.purpose = purpose;
   }
 
   private <T> T read(String operation, Deadline deadline, Supplier<T> call) {
@@ -115,7 +123,7 @@ public final class GuardedStorage implements StorageEngine {
 
   /** Records the outcome of a commit, and returns it. */
   private CommitOutcome record(CommitOutcome outcome) {
-    if (outcome instanceof CommitOutcome.Applied) {
+    if (outcome instanceof CommitOutcome.Applied && purpose != CommitPurpose.NOTICE) {
       monitor.writeFailures().recordSuccess();
     } else if (outcome instanceof CommitOutcome.Unknown unknown) {
       monitor.writeFailures().recordFailure(unknown.reason());
@@ -296,35 +304,12 @@ public final class GuardedStorage implements StorageEngine {
 
   @Override
   public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
-    Change first = batch.changes().get(0);
-    TableId table = first.table();
-    boolean metadata = table.equals(SystemTables.STAMPS.id()) || GenericStore.owns(table);
+    String operation = purpose == CommitPurpose.DATA ? "commit" : "metadata commit";
     CompletionStage<CommitOutcome> commit =
-        start(
-            metadata ? "metadata commit" : "commit",
-            deadline,
-            () -> storage.commit(batch, deadline),
-            TIMED_OUT);
-    if (table.equals(SystemTables.STAMPS.id())
-        && first.space() == SystemTables.NOTICES_SPACE
-        && first.kind() == Change.Kind.PUT) {
-      // Only a notice's failures count toward the instance's health, because each fails a write.
-      return commit
-          .whenComplete((outcome, failure) -> recordFailure(failure))
-          .thenApply(
-              outcome ->
-                  outcome instanceof CommitOutcome.Applied
-                          || outcome instanceof CommitOutcome.Mismatch
-                      ? outcome
-                      : record(outcome));
-    }
-    if (metadata) {
-      // A stamp or heartbeat can succeed on a full disk, which must not hide the clients' failures.
-      return commit;
-    }
-    return commit
-        .whenComplete((outcome, failure) -> recordFailure(failure))
-        .thenApply(this::record);
+        start(operation, deadline, () -> storage.commit(batch, deadline), TIMED_OUT);
+    return purpose == CommitPurpose.METADATA
+        ? commit
+        : commit.whenComplete((outcome, failure) -> recordFailure(failure)).thenApply(this::record);
   }
 
   @Override

@@ -29,7 +29,6 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.admin.CallCounts.Tally;
-import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.support.concurrent.Stages;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -51,6 +50,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that a contract violation fails one call and is reported. */
 @Tag("RT-6")
@@ -333,30 +334,33 @@ class GuardedStorageTest {
     assertEquals(1, violations.size(), "reported violations");
   }
 
-  @Test
-  void countsFailedWritesOfClientsWhileStampsSucceed() {
-    Deadline deadline = defaultDeadline();
-    CommitOutcome full = new CommitOutcome.Transient("The disk is full.");
-    CommitOutcome applied = new CommitOutcome.Applied(Map.of());
+  @ParameterizedTest
+  @CsvSource({
+    "DATA, DATA, false",
+    "DATA, NOTICE, true",
+    "DATA, METADATA, true",
+    "NOTICE, METADATA, true",
+    "METADATA, METADATA, false"
+  })
+  void countsFailedWritesByPurpose(CommitPurpose failing, CommitPurpose succeeding, boolean alarm) {
     for (int i = 0; i < 3; i++) {
-      guarded(() -> CompletableFuture.completedFuture(full))
-          .commit(anyBatch(), deadline)
-          .toCompletableFuture()
-          .join();
-      guarded(() -> CompletableFuture.completedFuture(applied))
-          .commit(batchOf(SystemTables.STAMPS.id()), deadline)
-          .toCompletableFuture()
-          .join();
+      commit(failing, new CommitOutcome.Transient("The disk is full."));
+      commit(succeeding, new CommitOutcome.Applied(Map.of()));
     }
 
-    assertTrue(monitor.writeFailures().problem().isPresent());
+    assertEquals(alarm, monitor.writeFailures().problem().isPresent());
+  }
+
+  private void commit(CommitPurpose purpose, CommitOutcome outcome) {
+    purpose
+        .on(guarded(() -> CompletableFuture.completedFuture(outcome)))
+        .commit(anyBatch(), defaultDeadline())
+        .toCompletableFuture()
+        .join();
   }
 
   private static Batch anyBatch() {
-    return batchOf(new TableId(UUID.randomUUID()));
-  }
-
-  private static Batch batchOf(TableId table) {
+    TableId table = new TableId(UUID.randomUUID());
     Change put = Change.put(table, 0, EntryKey.LEAST, Expectation.any(), Bytes.EMPTY);
     return new Batch(WriteId.fresh(), List.of(new TableRevision(table, 1)), List.of(put));
   }
