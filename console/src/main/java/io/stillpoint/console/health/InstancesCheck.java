@@ -28,10 +28,7 @@ public final class InstancesCheck implements HealthCheck {
   public Result execute() {
     ResultLog log = new ResultLog();
     for (BackendSummary row : instances.list()) {
-      String detail =
-          row.reason()
-              .map(reason -> withAdvice(reason, row.instance()))
-              .orElse(row.status().name());
+      String detail = row.reason().map(reason -> reason + advice(row)).orElse(row.status().name());
       log.add(
           new ResultLog.Entry(
               Instances.isHealthy(row) ? OK : CRITICAL, row.instance() + ": " + detail));
@@ -39,8 +36,10 @@ public final class InstancesCheck implements HealthCheck {
     return new Result(log);
   }
 
-  private static String withAdvice(String reason, String instance) {
-    String command = "instance:diag " + instance;
-    return reason.contains(command) ? reason : reason + " See " + command + ".";
+  /** The reason of an absent instance already ends with the next step. */
+  private static String advice(BackendSummary row) {
+    return row.status() == BackendSummary.Status.ABSENT
+        ? ""
+        : " See instance:diag " + row.instance() + ".";
   }
 }

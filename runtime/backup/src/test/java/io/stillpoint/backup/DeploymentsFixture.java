@@ -69,7 +69,7 @@ abstract class DeploymentsFixture {
 
   void saveAndLose(BackupServer server) {
     server.saver.run();
-    assertEquals(Optional.empty(), server.saver.problem());
+    assertEquals(Optional.empty(), server.saver.failure());
     lose(server);
   }
 

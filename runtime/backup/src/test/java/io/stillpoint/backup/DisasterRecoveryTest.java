@@ -16,6 +16,7 @@ import io.stillpoint.backup.admin.DisasterRecovery.Request;
 import io.stillpoint.backup.config.TestStores;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.Manifest;
+import io.stillpoint.backup.recovery.StateSaver;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.ReadableStore.StoredObject;
 import io.stillpoint.engine.access.KeyRecovery;
@@ -152,7 +153,7 @@ class DisasterRecoveryTest extends DeploymentsFixture {
         assertThrows(AdminException.class, () -> next.recovery.plan(ALL)).getMessage());
     key(next, "operator");
     next.saver.run();
-    assertContains("another key", next.saver.problem().orElse(""));
+    assertContains("another key", next.saver.failure().map(StateSaver.Failure::message).orElse(""));
     assertFalse(next.saver.isStoreUsable());
     Files.writeString(secret, "k".repeat(32));
 
@@ -350,7 +351,9 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     BackupServer copy = start("copy", TestBackend.inFile(copied));
     await("it serves", () -> copy.engine.list("{}").contains("Music"));
     copy.saver.run();
-    assertContains("was rolled back or is a copy", copy.saver.problem().orElse(""));
+    assertContains(
+        "was rolled back or is a copy",
+        copy.saver.failure().map(StateSaver.Failure::message).orElse(""));
     copy.service.delete(copy.context.catalog().list().get(0).info());
     copy.backups.create(ACCOUNT, "Music", "second", 0);
     await(
@@ -367,7 +370,7 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     assertEquals(files, store.list(""));
 
     Remedies.apply(copy.findings, "store/backups", "take-over");
-    assertEquals(Optional.empty(), copy.saver.problem());
+    assertEquals(Optional.empty(), copy.saver.failure());
     archive(copy, "Music");
   }
 

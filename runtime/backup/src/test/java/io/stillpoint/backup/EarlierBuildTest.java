@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.admin.Backups;
+import io.stillpoint.backup.recovery.StateSaver;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.testing.TestBackend;
 import java.io.IOException;
@@ -106,7 +107,7 @@ class EarlierBuildTest {
   void savesNoState() {
     server.saver.run();
 
-    assertContains(REFUSAL, server.saver.problem().orElseThrow());
+    assertContains(REFUSAL, server.saver.failure().map(StateSaver.Failure::message).orElseThrow());
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.config.TestStores;
 import io.stillpoint.backup.continuous.TestArchives;
 import io.stillpoint.backup.monitor.BackupMonitor;
+import io.stillpoint.backup.recovery.StateSaver;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.admin.AdminException;
@@ -81,7 +82,7 @@ class StoreClaimTest extends DeploymentsFixture {
 
     Files.move(elsewhere, store);
     production.saver.run();
-    assertEquals(Optional.empty(), production.saver.problem());
+    assertEquals(Optional.empty(), production.saver.failure());
     production.expect(production.backups.restore(backup, "Copy", null), "COMPLETED");
   }
 
@@ -119,7 +120,8 @@ class StoreClaimTest extends DeploymentsFixture {
 
     unused.saver.run();
 
-    assertContains("is unavailable", unused.saver.problem().orElse(""));
+    assertContains(
+        "is unavailable", unused.saver.failure().map(StateSaver.Failure::message).orElse(""));
   }
 
   @Test
@@ -164,7 +166,8 @@ class StoreClaimTest extends DeploymentsFixture {
     production.service.stores().configure(Map.of("store", store + "/./"));
     production.saver.run();
 
-    assertContains("is unavailable", production.saver.problem().orElse(""));
+    assertContains(
+        "is unavailable", production.saver.failure().map(StateSaver.Failure::message).orElse(""));
   }
 
   @ParameterizedTest
@@ -178,7 +181,9 @@ class StoreClaimTest extends DeploymentsFixture {
     staging.service.stores().configure(Map.of("store", path));
     staging.saver.run();
 
-    assertContains(production.service.deployment(), staging.saver.problem().orElse(""));
+    assertContains(
+        production.service.deployment(),
+        staging.saver.failure().map(StateSaver.Failure::message).orElse(""));
   }
 
   @Test
@@ -205,7 +210,9 @@ class StoreClaimTest extends DeploymentsFixture {
     useStore(other, "store-of-one");
 
     other.saver.run();
-    assertContains(one.service.deployment(), other.saver.problem().orElse(""));
+    assertContains(
+        one.service.deployment(),
+        other.saver.failure().map(StateSaver.Failure::message).orElse(""));
   }
 
   @Test

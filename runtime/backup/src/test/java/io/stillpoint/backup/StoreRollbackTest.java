@@ -15,6 +15,7 @@ import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.config.TestStores;
 import io.stillpoint.backup.recovery.SavedEvidence;
+import io.stillpoint.backup.recovery.StateSaver;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.access.KeyRecovery;
@@ -107,7 +108,7 @@ class StoreRollbackTest extends DeploymentsFixture {
 
     Remedies.applyRoutine(first.findings);
 
-    assertEquals(Optional.empty(), first.saver.problem());
+    assertEquals(Optional.empty(), first.saver.failure());
     assertEquals(List.of(), first.findings.findings());
   }
 
@@ -370,7 +371,8 @@ class StoreRollbackTest extends DeploymentsFixture {
     copy.saver.run();
 
     assertContains(
-        "used by the deployment " + first.service.deployment(), copy.saver.problem().orElse(""));
+        "used by the deployment " + first.service.deployment(),
+        copy.saver.failure().map(StateSaver.Failure::message).orElse(""));
   }
 
   @Test
@@ -381,7 +383,8 @@ class StoreRollbackTest extends DeploymentsFixture {
     copy.engine.deployment.id.renew(TestEngine.deadline());
     copy.saver.run();
 
-    assertContains("detached copy", copy.saver.problem().orElse(""));
+    assertContains(
+        "detached copy", copy.saver.failure().map(StateSaver.Failure::message).orElse(""));
   }
 
   @Test
@@ -394,7 +397,9 @@ class StoreRollbackTest extends DeploymentsFixture {
 
     copy.saver.run();
 
-    assertContains("setting:set backup.store", copy.saver.problem().orElse(""));
+    assertContains(
+        "setting:set backup.store",
+        copy.saver.failure().map(StateSaver.Failure::message).orElse(""));
   }
 
   @Test
@@ -472,7 +477,7 @@ class StoreRollbackTest extends DeploymentsFixture {
   private static void compete(BackupServer rival, BackupServer owner) {
     for (int round = 0; round < 4; round++) {
       owner.saver.run();
-      assertEquals(Optional.empty(), owner.saver.problem());
+      assertEquals(Optional.empty(), owner.saver.failure());
       assertWaits(rival);
       rival.engine.clock.advance(StoreOwner.SILENCE.dividedBy(3));
       assertWaits(rival);
@@ -481,7 +486,7 @@ class StoreRollbackTest extends DeploymentsFixture {
 
   private static void assertWaits(BackupServer server) {
     server.saver.run();
-    String problem = server.saver.problem().orElse("");
+    String problem = server.saver.failure().map(StateSaver.Failure::message).orElse("");
     assertTrue(problem.contains("are waiting"), "[BKP-12/waits] " + problem);
   }
 
@@ -489,7 +494,7 @@ class StoreRollbackTest extends DeploymentsFixture {
     server.saver.run();
     server.engine.clock.advance(StoreOwner.SILENCE);
     server.saver.run();
-    assertEquals(Optional.empty(), server.saver.problem(), "[BKP-12/resumes]");
+    assertEquals(Optional.empty(), server.saver.failure(), "[BKP-12/resumes]");
   }
 
   private static void runSchedule(BackupServer server) {

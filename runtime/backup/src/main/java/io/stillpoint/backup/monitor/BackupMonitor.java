@@ -117,13 +117,13 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
     } catch (StorageException | ServiceException | BackupException e) {
       problems.add(e.getMessage());
     }
-    // The saver's message ends with its cause, which is often listed already. Show that only once.
     saver
-        .problem()
+        .failure()
         .ifPresent(
-            problem -> {
-              problems.removeIf(problem::endsWith);
-              problems.add(problem);
+            failure -> {
+              // The message includes the cause, which is to be shown only once.
+              problems.remove(failure.cause());
+              problems.add(failure.message());
             });
     return problems.isEmpty()
         ? new Result(Result.Status.OK, "No failed backups")

@@ -27,6 +27,7 @@ import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ public final class StateSaver {
   private final StoreOwner owner;
   private final SavedEvidence savedEvidence;
   private final Scheduler scheduler;
-  private volatile @Nullable String problem;
+  private volatile @Nullable Failure failure;
   private volatile boolean storeFailed;
   private volatile boolean hasRun;
 
@@ -79,6 +80,13 @@ public final class StateSaver {
 
   @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
   volatile @Nullable Deployment declarationSource;
+
+  /** A failed pass. Other work on the store often fails with the same cause. */
+  public record Failure(String cause) {
+    public String message() {
+      return "Cannot save the table settings and access keys: " + cause;
+    }
+  }
 
   @Activate
   public StateSaver(
@@ -101,14 +109,14 @@ public final class StateSaver {
     scheduler.repeat(this::run, INTERVAL, INTERVAL);
   }
 
-  /** Returns whether a pass has ended since the start, so that {@link #problem} means something. */
+  /** Returns whether a pass has ended since the start, so that {@link #failure} means something. */
   public boolean hasRun() {
     return hasRun;
   }
 
   /** Returns why the last pass failed. */
-  public Optional<String> problem() {
-    return Optional.ofNullable(problem);
+  public Optional<Failure> failure() {
+    return Optional.ofNullable(failure);
   }
 
   /**
@@ -134,14 +142,14 @@ public final class StateSaver {
         save(settings, store);
         rememberLostKeys(store);
       }
-      problem = null;
+      failure = null;
       storeFailed = false;
     } catch (BackupException | StorageException | ServiceException e) {
-      String found = "Cannot save the table settings and access keys: " + e.getMessage();
-      if (problem == null && !scheduler.isClosed()) {
-        LOG.warn("{}", found);
+      Failure found = new Failure(Throwables.message(e));
+      if (failure == null && !scheduler.isClosed()) {
+        LOG.warn("{}", found.message());
       }
-      problem = found;
+      failure = found;
       if (e instanceof BackupException) {
         storeFailed = true;
       }

@@ -2,6 +2,7 @@ package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.CompatibilityResult;
 import io.stillpoint.engine.admin.InstanceChecks;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.engine.admin.InstanceControl.Instance;
@@ -314,9 +315,11 @@ final class BundleLifecycle {
               .findFirst()
               .or(() -> componentProblem(bundle, name))
               .orElse("It has registered no services; see the server log.");
-      String subject = "'" + name + "'";
+      // A failed check is reported in a sentence that begins with the instance.
       String problem =
-          reason.startsWith(subject) ? reason : subject + " did not begin to serve: " + reason;
+          checks.resultOfUpdate(name) instanceof CompatibilityResult.Failed
+              ? reason
+              : "'" + name + "' did not begin to serve: " + reason;
       problems.add(problem.endsWith(".") ? problem : problem + ".");
     }
     return String.join(" ", problems);
