@@ -4,6 +4,7 @@ import static org.apache.felix.hc.api.Result.Status.CRITICAL;
 import static org.apache.felix.hc.api.Result.Status.OK;
 import static org.apache.felix.hc.api.Result.Status.WARN;
 
+import io.stillpoint.server.config.EndpointStatus;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.osgi.framework.BundleContext;
@@ -17,8 +18,6 @@ import org.osgi.service.component.annotations.Component;
  */
 @Component(property = {"hc.name=endpoint", "hc.tags=" + HealthMonitor.READY})
 public final class EndpointCheck implements HealthCheck {
-  /** The value of {@code stillpoint.http.status} while the endpoint wants new clients. */
-  private static final String STATUS_LISTENING = "LISTENING";
 
   private final BundleContext context;
 
@@ -34,7 +33,7 @@ public final class EndpointCheck implements HealthCheck {
       return new Result(CRITICAL, "The HTTP bundle is not running.");
     }
     // The console does not import the http bundle, whose Endpoint defines these properties.
-    if (!STATUS_LISTENING.equals(endpoint.getProperty("stillpoint.http.status"))) {
+    if (EndpointStatus.of(endpoint::getProperty) != EndpointStatus.LISTENING) {
       return new Result(CRITICAL, String.valueOf(endpoint.getProperty("stillpoint.http.reason")));
     }
     String detail = "Listening on " + endpoint.getProperty("stillpoint.http.address");

@@ -10,14 +10,10 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * Reports the state of the HTTP listener. The service is registered while the HTTP bundle is
  * active, even if binding failed. Its properties are plain strings, so a consumer does not have to
- * import this package.
+ * import this package. {@code EndpointStatus} defines the property with the state.
  */
 @ProviderType
 public interface Endpoint extends Supplier<Map<String, Object>> {
-  /**
-   * Service property: {@link #LISTENING}, {@link #DRAINING}, {@link #WAITING} or {@link #FAILED}.
-   */
-  String STATUS = "stillpoint.http.status";
 
   /**
    * Service property: the listener's URL, such as http://127.0.0.1:8000. Present while listening.
@@ -35,18 +31,6 @@ public interface Endpoint extends Supplier<Map<String, Object>> {
    * configuration remains in effect.
    */
   String REJECTED_CONFIGURATION = "stillpoint.http.configuration.refused";
-
-  /** Value of {@link #STATUS} while the server accepts requests at {@link #ADDRESS}. */
-  String LISTENING = "LISTENING";
-
-  /** Value of {@link #STATUS} while the server still accepts requests, but is about to stop. */
-  String DRAINING = "DRAINING";
-
-  /** Value of {@link #STATUS} if the listener could not start; see {@link #REASON}. */
-  String FAILED = "FAILED";
-
-  /** Value of {@link #STATUS} until the engine knows whether access keys protect the address. */
-  String WAITING = "WAITING";
 
   /** Returns the listener's URL, or empty if it is not listening. Thread-safe and non-blocking. */
   Optional<URI> address();

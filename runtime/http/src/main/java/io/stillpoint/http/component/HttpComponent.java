@@ -11,6 +11,7 @@ import io.stillpoint.http.server.Phase;
 import io.stillpoint.http.server.WarmUpRun;
 import io.stillpoint.server.config.ConfigurationTracker;
 import io.stillpoint.server.config.Development;
+import io.stillpoint.server.config.EndpointStatus;
 import io.stillpoint.server.config.Lifecycle;
 import java.net.URI;
 import java.time.Duration;
@@ -256,18 +257,18 @@ public final class HttpComponent {
     HttpServer running = server;
     if (running == null) {
       properties.put(
-          Endpoint.STATUS,
+          EndpointStatus.PROPERTY,
           postponed != null && (policy == null || awaitingSeed)
-              ? Endpoint.WAITING
-              : Endpoint.FAILED);
+              ? EndpointStatus.WAITING.name()
+              : EndpointStatus.FAILED.name());
       properties.put(Endpoint.REASON, problem);
       return FrameworkUtil.asDictionary(properties);
     }
     if (phase == Phase.DRAINING) {
-      properties.put(Endpoint.STATUS, Endpoint.DRAINING);
+      properties.put(EndpointStatus.PROPERTY, EndpointStatus.DRAINING.name());
       properties.put(Endpoint.REASON, "The server is draining, and will then stop.");
     } else {
-      properties.put(Endpoint.STATUS, Endpoint.LISTENING);
+      properties.put(EndpointStatus.PROPERTY, EndpointStatus.LISTENING.name());
     }
     properties.put(Endpoint.ADDRESS, running.address().toString());
     if (problem != null) {

@@ -5,6 +5,7 @@ import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.server.config.ConfigurationProperties;
 import io.stillpoint.server.config.Development;
+import io.stillpoint.server.config.EndpointStatus;
 import io.stillpoint.server.config.SuppliedKey;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.config.ConfigurationStatus;
@@ -251,24 +252,13 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
     /** An instance without the property is serving. */
     static InstanceStatus of(ServiceReference<?> instance) {
       Object value = instance.getProperty("stillpoint.status");
-      return value == null ? SERVING : named(value.toString(), values()).orElse(UNKNOWN);
+      return value == null
+          ? SERVING
+          : Stream.of(values())
+              .filter(each -> each.name().equals(value.toString()))
+              .findAny()
+              .orElse(UNKNOWN);
     }
-  }
-
-  /** The values of {@code stillpoint.http.status}, whose type the launcher cannot load either. */
-  private enum EndpointStatus {
-    WAITING,
-    LISTENING,
-    FAILED,
-    UNKNOWN;
-
-    static EndpointStatus of(ServiceReference<?> endpoint) {
-      return named(text(endpoint, "stillpoint.http.status"), values()).orElse(UNKNOWN);
-    }
-  }
-
-  private static <E extends Enum<E>> Optional<E> named(String name, E[] constants) {
-    return Stream.of(constants).filter(constant -> constant.name().equals(name)).findAny();
   }
 
   private State storage() throws LaunchException {
@@ -399,7 +389,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
       return new State(
           ExitStatus.ENDPOINT, false, "the HTTP endpoint, which is not registered yet");
     }
-    EndpointStatus status = EndpointStatus.of(reference);
+    EndpointStatus status = EndpointStatus.of(reference::getProperty);
     Optional<String> reason = reason(reference, "stillpoint.http.reason");
     if (status == EndpointStatus.FAILED) {
       throw new LaunchException(

@@ -111,10 +111,10 @@ final class AuditAppender extends AppenderBase<ILoggingEvent> {
 
   /** Whatever may have changed something always gets its own line. */
   private static boolean mayFlood(Map<String, String> fields) {
-    return "denied".equals(fields.get("result"))
+    return AuditEvent.Result.DENIED.isIn(fields)
         || "InvalidRequest".equals(fields.get("error"))
         || SESSION_ACTIONS.contains(fields.getOrDefault("action", ""))
-        || ("failed".equals(fields.get("result")) && "api".equals(fields.get("source")));
+        || (AuditEvent.Result.FAILED.isIn(fields) && "api".equals(fields.get("source")));
   }
 
   /** Also shortens the values, so that a flood is slow to displace older archives. */

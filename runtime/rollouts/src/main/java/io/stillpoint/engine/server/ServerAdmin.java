@@ -33,6 +33,7 @@ import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.config.Development;
+import io.stillpoint.server.config.EndpointStatus;
 import io.stillpoint.server.hook.StepListener;
 import io.stillpoint.support.concurrent.Wait;
 import java.net.InetAddress;
@@ -50,6 +51,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -361,7 +363,10 @@ public final class ServerAdmin implements Servers {
    * version has failed, and all of them while the endpoint drains or cannot listen.
    */
   private Map<String, CallCounts> sharedCalls() {
-    if (endpointProperty("status").filter(status -> !status.equals("LISTENING")).isPresent()) {
+    if (endpoint()
+        .map(service -> EndpointStatus.of(service::getProperty))
+        .filter(status -> status != EndpointStatus.LISTENING)
+        .isPresent()) {
       return Map.of();
     }
     Set<String> failing = failingInstances();
@@ -461,14 +466,15 @@ public final class ServerAdmin implements Servers {
   }
 
   private String address() {
-    return endpointProperty("address").orElse("");
+    return endpoint()
+        .map(service -> service.getProperty("stillpoint.http.address"))
+        .map(Object::toString)
+        .orElse("");
   }
 
-  private Optional<String> endpointProperty(String name) {
+  private Optional<ServiceReference<?>> endpoint() {
     // By name, because the engine cannot depend on the http bundle.
-    return Optional.ofNullable(context.getServiceReference("io.stillpoint.http.Endpoint"))
-        .map(endpoint -> endpoint.getProperty("stillpoint.http." + name))
-        .map(Object::toString);
+    return Optional.ofNullable(context.getServiceReference("io.stillpoint.http.Endpoint"));
   }
 
   @Deactivate

@@ -35,7 +35,16 @@ public final class AuditEvent {
     /** The server cannot tell whether the action took effect. */
     UNKNOWN,
     /** The actor was not authenticated or not authorized. */
-    DENIED
+    DENIED;
+
+    /** Returns whether the fields of a recorded event have this result. */
+    public boolean isIn(Map<String, String> fields) {
+      return code().equals(fields.get("result"));
+    }
+
+    private String code() {
+      return name().toLowerCase(Locale.ROOT);
+    }
   }
 
   private final Map<String, String> fields = new LinkedHashMap<>();
@@ -44,7 +53,7 @@ public final class AuditEvent {
   public AuditEvent(Actor actor, String action, String resource, Result result) {
     with("source", actor.source()).with("user", actor.user()).with("address", actor.address());
     with("action", action).with("resource", resource);
-    with("result", result.name().toLowerCase(Locale.ROOT));
+    with("result", result.code());
   }
 
   /** Adds a field unless its value is empty. A long value is cut off. */
