@@ -9,8 +9,6 @@ const { clearTimeout, setTimeout } = require('node:timers');
 const LAUNCHER = path.join(__dirname, 'bin', 'stillpoint');
 /** The line of the server's banner, which it prints once the seed is loaded. */
 const ENDPOINT_LINE = /^ {2}endpoint {2}(http\S+)$/;
-/** Progress, and errors that the test's own client receives. These lines would bury the results of a test run. */
-const ROUTINE_LINE = /^(Still starting |Created the empty table |Loaded \d|\S+ WARN Rejected )/;
 /** Longer than the server's own limit for stopping. */
 const STOP_TIMEOUT_MS = 30_000;
 const KEPT_LINES = 50;
@@ -40,7 +38,7 @@ class ServerProcess {
         log?.(line);
       });
     });
-    this.#read(child.stderr, log ?? printUnlessRoutine);
+    this.#read(child.stderr, log ?? ((line) => process.stderr.write(`${line}\n`)));
   }
 
   /** Returns the endpoint once the server is ready. Otherwise ends the server, and throws. */
@@ -87,17 +85,16 @@ class ServerProcess {
   }
 }
 
-function printUnlessRoutine(line) {
-  if (!ROUTINE_LINE.test(line)) {
-    process.stderr.write(`${line}\n`);
-  }
-}
-
 /** Leaves out the databases, access keys and Java agents that are meant for other processes. */
 function environment() {
   const foreign = /^STILLPOINT_(?!JAVA_OPTS$|CLASS_CACHE$)|JAVA_.*OPTIONS$/;
   const inherited = Object.entries(process.env).filter(([name]) => !foreign.test(name));
-  return { ...Object.fromEntries(inherited), STILLPOINT_STOP_WITH_STDIN: 'true' };
+  return {
+    ...Object.fromEntries(inherited),
+    STILLPOINT_STOP_WITH_STDIN: 'true',
+    // Progress, and errors that the test's own client receives, would bury the results of a test run.
+    STILLPOINT_ROUTINE_TO_STDOUT: 'true',
+  };
 }
 
 module.exports = { ServerProcess };

@@ -6,6 +6,7 @@ import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.launcher.framework.Readiness;
 import io.stillpoint.launcher.framework.SeedClient;
 import io.stillpoint.launcher.framework.StartupProgress;
+import io.stillpoint.launcher.log.Terminal;
 import io.stillpoint.server.config.Development;
 import io.stillpoint.server.config.ServerKeys;
 import java.io.IOException;
@@ -75,7 +76,7 @@ final class ChildServer {
         if (words[0].equals("reset")) {
           reset();
         } else if (words.length > 1) {
-          seeds.load(Development.decodeSeed(words[1])).forEach(System.err::println);
+          seeds.load(Development.decodeSeed(words[1])).forEach(ChildServer::print);
         }
         System.out.println(DONE + address);
       }
@@ -102,6 +103,10 @@ final class ChildServer {
         Readiness.await(
             context,
             ServerKeys.HOME.defaultValue(),
-            new StartupProgress(Optional.empty(), System.err::println));
+            new StartupProgress(Optional.empty(), ChildServer::print));
+  }
+
+  private static void print(Terminal.Line line) {
+    System.err.println(line.text());
   }
 }

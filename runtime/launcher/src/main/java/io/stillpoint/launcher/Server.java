@@ -48,7 +48,7 @@ final class Server {
   /** The token of the link that {@code --dev} prints. */
   private final Optional<String> signInToken;
 
-  private final Terminal terminal = new Terminal(System.out, System.err);
+  private final Terminal terminal = new Terminal(System.out, System.err, System.getenv());
 
   private volatile Optional<DiscoveryEntry> discoveryEntry = Optional.empty();
 
@@ -87,7 +87,7 @@ final class Server {
       parent.ifPresent(ParentPipe::watch);
       ParentProcess.watchIfRequested();
       try {
-        StartupProgress progress = new StartupProgress(invocation.startTimeout(), terminal::warn);
+        StartupProgress progress = new StartupProgress(invocation.startTimeout(), terminal::report);
         framework.start(progress);
         String address = Readiness.await(framework.context(), home, progress);
         if (invocation.dev()) {

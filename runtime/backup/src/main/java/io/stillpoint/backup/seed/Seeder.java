@@ -101,7 +101,7 @@ public final class Seeder implements Seeds {
     return AdminErrors.translate("table:list", command);
   }
 
-  private List<String> inTurn(Supplier<List<String>> work) {
+  private <T> T inTurn(Supplier<T> work) {
     try {
       if (!turn.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         throw new ServiceException(
@@ -119,31 +119,35 @@ public final class Seeder implements Seeds {
   }
 
   @Override
-  public List<String> load(List<Path> paths) {
+  public List<Line> load(List<Path> paths) {
     return run(() -> inTurn(() -> loadMissing(loader.read(paths))));
   }
 
   /** Tries every table, so that a failure costs only its own. The error includes all lines. */
-  private List<String> loadMissing(Seed seed) {
-    List<String> lines = new ArrayList<>(seed.notes());
+  private List<Line> loadMissing(Seed seed) {
+    List<Line> lines = new ArrayList<>(notes(seed.notes()));
     boolean failed = false;
     for (SeedTable table : seed.tables()) {
       try {
         lines.add(run(() -> loadUnlessPresent(table)));
       } catch (AdminException e) {
-        lines.add("Cannot create '" + table.name() + "': " + e.getMessage());
+        lines.add(new Line("Cannot create '" + table.name() + "': " + e.getMessage(), false));
         failed = true;
       }
     }
     if (failed) {
-      throw new AdminException(String.join("\n", lines));
+      throw new AdminException(lines.stream().map(Line::text).collect(Collectors.joining("\n")));
     }
     // The server may have been killed during a reset.
-    development.listeners().forEach(listener -> lines.addAll(listener.afterSeeding()));
+    development.listeners().forEach(listener -> lines.addAll(notes(listener.afterSeeding())));
     return lines;
   }
 
-  private String loadUnlessPresent(SeedTable table) {
+  private static List<Line> notes(List<String> sentences) {
+    return sentences.stream().map(text -> new Line(text, false)).toList();
+  }
+
+  private Line loadUnlessPresent(SeedTable table) {
     if (development.isEnabled() && development.isPrivate()) {
       return loadDirectly(table, this::isLeftover);
     }
@@ -163,7 +167,7 @@ public final class Seeder implements Seeds {
   }
 
   /** Loads a table of the development instance, unless a table that must stay has its name. */
-  private String loadDirectly(SeedTable table, Predicate<TableRegistration> replaceable) {
+  private Line loadDirectly(SeedTable table, Predicate<TableRegistration> replaceable) {
     Deadline deadline = Deadline.after(TIMEOUT);
     return WHILE_BUSY.call(
         deadline,
@@ -238,20 +242,22 @@ public final class Seeder implements Seeds {
         });
   }
 
-  private static String loaded(SeedTable table) {
+  private static Line loaded(SeedTable table) {
     long items = table.itemCount();
-    return table.items().isEmpty()
-        ? "Created the empty table '" + table.name() + "'."
-        : String.format(
-            Locale.ROOT,
-            "Loaded %,d item%s into '%s'.",
-            items,
-            items == 1 ? "" : "s",
-            table.name());
+    String text =
+        table.items().isEmpty()
+            ? "Created the empty table '" + table.name() + "'."
+            : String.format(
+                Locale.ROOT,
+                "Loaded %,d item%s into '%s'.",
+                items,
+                items == 1 ? "" : "s",
+                table.name());
+    return new Line(text, true);
   }
 
-  private static String kept(String table) {
-    return "Kept the existing table '" + table + "'.";
+  private static Line kept(String table) {
+    return new Line("Kept the existing table '" + table + "'.", false);
   }
 
   @Override
@@ -303,7 +309,7 @@ public final class Seeder implements Seeds {
     development.listeners().forEach(ResetListener::afterClearing);
     lines.addAll(seed.notes());
     // A client may have created a table with a seeded name meanwhile.
-    seed.tables().forEach(table -> lines.add(loadDirectly(table, namesake -> true)));
+    seed.tables().forEach(table -> lines.add(loadDirectly(table, namesake -> true).text()));
     development.listeners().forEach(listener -> lines.addAll(listener.afterSeeding()));
     return lines;
   }

@@ -13,13 +13,20 @@ import java.util.List;
 @org.osgi.annotation.versioning.ProviderType
 public interface Seeds {
   /**
+   * A sentence about a load.
+   *
+   * @param routine whether it only confirms that a table was created
+   */
+  record Line(String text, boolean routine) {}
+
+  /**
    * Creates the tables of a seed in the default account, except those that exist. Each has all its
    * items or, after a failure, does not exist.
    *
    * @param paths the absolute paths of its files and folders
    * @return a sentence about each table, and about all that was skipped
    */
-  List<String> load(List<Path> paths);
+  List<Line> load(List<Path> paths);
 
   /**
    * Deletes the tables of the development instance with their streams, and loads the seed of {@code

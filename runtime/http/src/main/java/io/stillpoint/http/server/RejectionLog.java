@@ -2,6 +2,7 @@ package io.stillpoint.http.server;
 
 import io.stillpoint.engine.request.Response;
 import io.stillpoint.server.audit.UntrustedText;
+import io.stillpoint.server.config.Development;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,7 +12,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RejectionLog {
   /** Outside the endpoint's logger hierarchy, so that it has its own rate limit. */
-  private static final Logger LOG = LoggerFactory.getLogger("io.stillpoint.rejected");
+  private static final Logger LOG = LoggerFactory.getLogger(Development.REJECTION_LOGGER);
 
   private static final int MAX_NAME_LENGTH = 64;
   private static final int MAX_REASON_LENGTH = 1000;

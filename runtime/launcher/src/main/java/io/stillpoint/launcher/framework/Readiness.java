@@ -2,6 +2,7 @@ package io.stillpoint.launcher.framework;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.launcher.log.Terminal;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.server.config.ConfigurationProperties;
 import io.stillpoint.server.config.Development;
@@ -192,9 +193,9 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
   }
 
   /** Loads on another thread, so that this one can report the wait and enforce its limit. */
-  private List<String> loadSeed(SeedClient seeds, List<Path> paths, StartupProgress progress)
+  private List<Terminal.Line> loadSeed(SeedClient seeds, List<Path> paths, StartupProgress progress)
       throws LaunchException, InterruptedException {
-    FutureTask<List<String>> loading = new FutureTask<>(() -> seeds.load(paths));
+    FutureTask<List<Terminal.Line>> loading = new FutureTask<>(() -> seeds.load(paths));
     Thread loader = Threads.start("stillpoint-seed", loading);
     try {
       while (!loading.isDone()) {

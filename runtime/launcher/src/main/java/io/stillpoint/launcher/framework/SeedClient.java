@@ -2,6 +2,7 @@ package io.stillpoint.launcher.framework;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.launcher.log.Terminal;
 import io.stillpoint.server.config.Development;
 import io.stillpoint.support.concurrent.Failures;
 import java.lang.reflect.InvocationTargetException;
@@ -29,8 +30,18 @@ public record SeedClient(BundleContext context) {
   }
 
   /** Loads absolute paths, and returns a sentence about each table. */
-  public List<String> load(List<Path> paths) throws LaunchException {
-    return ((List<?>) call("load", paths)).stream().map(String::valueOf).toList();
+  public List<Terminal.Line> load(List<Path> paths) throws LaunchException {
+    return ((List<?>) call("load", paths)).stream().map(SeedClient::toLine).toList();
+  }
+
+  private static Terminal.Line toLine(Object line) {
+    try {
+      return new Terminal.Line(
+          (String) line.getClass().getMethod("text").invoke(line),
+          (Boolean) line.getClass().getMethod("routine").invoke(line));
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   public void reset() throws LaunchException {

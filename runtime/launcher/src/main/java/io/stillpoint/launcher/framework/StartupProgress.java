@@ -1,6 +1,7 @@
 package io.stillpoint.launcher.framework;
 
 import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.log.Terminal;
 import io.stillpoint.server.config.Lifecycle;
 import java.time.Duration;
 import java.util.Dictionary;
@@ -33,7 +34,7 @@ public final class StartupProgress {
   private static final long REPEAT_SECONDS = 60;
 
   private final Optional<Duration> limit;
-  private final Consumer<String> terminal;
+  private final Consumer<Terminal.Line> terminal;
   private final long startNanos = System.nanoTime();
   private @Nullable ServiceRegistration<?> registration;
   private String reported = "";
@@ -45,7 +46,7 @@ public final class StartupProgress {
    * @param limit the longest start, or empty for no limit
    * @param terminal prints a line without blocking
    */
-  public StartupProgress(Optional<Duration> limit, Consumer<String> terminal) {
+  public StartupProgress(Optional<Duration> limit, Consumer<Terminal.Line> terminal) {
     this.limit = limit;
     this.terminal = terminal;
   }
@@ -97,13 +98,14 @@ public final class StartupProgress {
     if (seconds - reportedSeconds >= interval) {
       reported = missing;
       reportedSeconds = seconds;
-      report("Still starting after " + seconds + " s: waiting for " + missing);
+      String text = "Still starting after " + seconds + " s: waiting for " + missing;
+      report(new Terminal.Line(text, true));
     }
   }
 
   /** Logs and prints a line. */
-  void report(String line) {
-    LOG.info("{}", line);
+  void report(Terminal.Line line) {
+    LOG.info("{}", line.text());
     terminal.accept(line);
   }
 

@@ -3,6 +3,7 @@ package io.stillpoint.launcher.log;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -18,8 +19,12 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class Terminal {
   static final int MAX_QUEUED = 1_000;
 
+  /** Set by the npm package, which shows standard error among the results of a test run. */
+  private static final String ROUTINE_TO_STDOUT = "STILLPOINT_ROUTINE_TO_STDOUT";
+
   private final PrintStream out;
   private final PrintStream err;
+  private final PrintStream routine;
   private final AtomicLong dropped = new AtomicLong();
   private final ThreadPoolExecutor printer =
       new ThreadPoolExecutor(
@@ -31,9 +36,22 @@ public final class Terminal {
           Threads.factory("stillpoint-terminal"),
           (text, full) -> dropped.incrementAndGet());
 
+  /**
+   * A line of a report.
+   *
+   * @param routine whether it only shows progress, or an error that a client has received too
+   */
+  public record Line(String text, boolean routine) {}
+
   public Terminal(PrintStream out, PrintStream err) {
+    this(out, err, Map.of());
+  }
+
+  /** Creates a terminal that prints routine lines where the environment wants them. */
+  public Terminal(PrintStream out, PrintStream err, Map<String, String> environment) {
     this.out = out;
     this.err = err;
+    routine = Boolean.parseBoolean(environment.get(ROUTINE_TO_STDOUT)) ? out : err;
   }
 
   /** Queues a line for standard output. */
@@ -44,6 +62,11 @@ public final class Terminal {
   /** Queues a line for standard error. */
   public void warn(String text) {
     print(err, text);
+  }
+
+  /** Queues a line for standard error, unless it is routine and those go elsewhere. */
+  public void report(Line line) {
+    print(line.routine() ? routine : err, line.text());
   }
 
   private void print(PrintStream stream, String text) {

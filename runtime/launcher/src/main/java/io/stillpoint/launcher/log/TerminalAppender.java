@@ -5,6 +5,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.encoder.Encoder;
+import io.stillpoint.server.config.Development;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalTime;
@@ -24,7 +25,7 @@ final class TerminalAppender extends AppenderBase<ILoggingEvent> {
 
   private final Terminal terminal;
   private final @Nullable Encoder<ILoggingEvent> json;
-  private final List<String> buffered = new ArrayList<>();
+  private final List<Terminal.Line> buffered = new ArrayList<>();
   private @Nullable String firstError;
   private boolean open;
 
@@ -40,7 +41,7 @@ final class TerminalAppender extends AppenderBase<ILoggingEvent> {
   /** Prints the buffered warnings and stops buffering. */
   synchronized void open() {
     open = true;
-    buffered.forEach(terminal::warn);
+    buffered.forEach(terminal::report);
     buffered.clear();
   }
 
@@ -60,10 +61,12 @@ final class TerminalAppender extends AppenderBase<ILoggingEvent> {
     if (buffered.size() == MAX_BUFFERED) {
       open();
     }
+    Terminal.Line line =
+        new Terminal.Line(line(event), event.getLoggerName().equals(Development.REJECTION_LOGGER));
     if (open) {
-      terminal.warn(line(event));
+      terminal.report(line);
     } else {
-      buffered.add(line(event));
+      buffered.add(line);
     }
   }
 

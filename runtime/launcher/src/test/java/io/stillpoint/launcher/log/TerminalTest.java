@@ -1,9 +1,11 @@
 package io.stillpoint.launcher.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.server.config.Development;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,6 +75,26 @@ class TerminalTest {
 
     assertEquals(TerminalAppender.MAX_BUFFERED + 1, lines().size());
     assertTrue(lines().get(TerminalAppender.MAX_BUFFERED).contains("the last"));
+  }
+
+  @Test
+  void printsRoutineLinesToStandardOutputOnRequest(@TempDir Path folder) {
+    ByteArrayOutputStream errors = new ByteArrayOutputStream();
+    Terminal terminal =
+        new Terminal(
+            new PrintStream(printed, true, StandardCharsets.UTF_8),
+            new PrintStream(errors, true, StandardCharsets.UTF_8),
+            Map.of("STILLPOINT_ROUTINE_TO_STDOUT", "true"));
+    ServerLog log = ServerLog.start(folder, terminal, false);
+    LoggerFactory.getLogger(Development.REJECTION_LOGGER).warn("a bad request");
+    LoggerFactory.getLogger("com.example").warn("a fault");
+    log.openTerminal();
+    terminal.flush(LONG);
+    log.stop();
+
+    assertLinesMatch(List.of(".* a bad request"), lines());
+    assertLinesMatch(
+        List.of(".* a fault"), errors.toString(StandardCharsets.UTF_8).lines().toList());
   }
 
   @Test

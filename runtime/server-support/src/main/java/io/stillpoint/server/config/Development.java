@@ -32,6 +32,9 @@ public final class Development {
   /** The framework property that is true with {@code -inMemory} or {@code -sharedDb}. */
   public static final String DYNAMODB_LOCAL = "stillpoint.dynamodbLocal";
 
+  /** The logger that tells a developer why requests were rejected. */
+  public static final String REJECTION_LOGGER = "io.stillpoint.rejected";
+
   /**
    * With a number from 0, the framework property that has one NAME=VALUE of {@code
    * --seed-parameter}.
