@@ -109,8 +109,7 @@ public final class BackupRestore extends JobCommand {
     return all.selected
         ? all.execute(
             disasterRecoveryService,
-            new DeclarationRestore(
-                configurationService, triggerService, roleService, jobService, all.declare),
+            new ServerRecoveryTarget(configurationService, triggerService, roleService, this),
             instance,
             Set.copyOf(sources),
             sourceStore.resolve(invoker(), configurationService),

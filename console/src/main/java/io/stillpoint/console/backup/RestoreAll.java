@@ -2,35 +2,33 @@ package io.stillpoint.console.backup;
 
 import static io.stillpoint.console.command.Services.require;
 
+import io.stillpoint.backup.admin.DeclarationRestore;
 import io.stillpoint.backup.admin.DisasterRecovery;
 import io.stillpoint.backup.admin.DisasterRecovery.Action;
 import io.stillpoint.backup.admin.DisasterRecovery.KeyStep;
-import io.stillpoint.backup.admin.DisasterRecovery.Plan;
 import io.stillpoint.backup.admin.DisasterRecovery.TableStep;
+import io.stillpoint.backup.admin.FullRestore;
+import io.stillpoint.backup.admin.FullRestore.Report;
+import io.stillpoint.backup.admin.RecoveryTarget;
 import io.stillpoint.backup.admin.SourceStore;
-import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.ProgressReporter;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.Declaration;
-import io.stillpoint.engine.admin.JobState.Stage;
-import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.server.config.BackupKeys;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options and the work of {@code backup:restore --all}. */
+/** The options and the output of {@code backup:restore --all}. */
 final class RestoreAll {
   @Option(
       names = "--all",
@@ -68,25 +66,6 @@ final class RestoreAll {
           "With --all: also restore this instance, trigger, issuer or group of settings, or 'all'; may be repeated. In a drill, they name live systems.")
   List<String> declare = new ArrayList<>();
 
-  /** A plan as it is printed. */
-  record Report(
-      @Nullable String deployment,
-      @Nullable Instant saved,
-      List<TableStep> tables,
-      List<KeyStep> keys,
-      List<DeclarationRestore.Step> declarations,
-      Optional<String> declarationProblem) {
-    static Report of(Plan plan, DeclarationRestore declarations, List<Declaration> added) {
-      return new Report(
-          plan.deployment(),
-          plan.saved(),
-          plan.tables(),
-          plan.keys(),
-          declarations.steps(plan, added),
-          plan.declared().problem());
-    }
-  }
-
   boolean hasOptions() {
     return !declare.isEmpty()
         || confirmed
@@ -98,7 +77,7 @@ final class RestoreAll {
 
   String execute(
       Optional<DisasterRecovery> service,
-      DeclarationRestore declarations,
+      RecoveryTarget target,
       @Nullable String instance,
       Set<String> sources,
       @Nullable SourceStore from,
@@ -113,21 +92,11 @@ final class RestoreAll {
       throw CommandException.usageError(
           "A trigger needs its restored table. Omit --no-wait or --declare.");
     }
-    DisasterRecovery recovery = require(service);
+
     var request =
         new DisasterRecovery.Request(deployment, instance, masterKey, deleted, sources, from);
-    Plan plan = recovery.plan(request);
-    List<Declaration> pending = declarations.pending(plan);
-    if (!pending.isEmpty()) {
-      plan = recovery.plan(request, pending);
-    }
-    Report report = Report.of(plan, declarations, List.of());
-    if (plan.tables().isEmpty() && plan.keys().isEmpty() && formatDeclarations(report).isEmpty()) {
-      throw CommandException.failed(
-          from != null
-              ? "The source " + from.location() + " has no complete backup or archive."
-              : "The backup store holds nothing to restore. Check store= in etc/io.stillpoint.backup.cfg.");
-    }
+    FullRestore restore = new FullRestore(require(service), request, declare, target);
+    Report report = restore.report();
     if (!confirmed) {
       return command.output.render(
           report,
@@ -136,62 +105,18 @@ final class RestoreAll {
     if (!command.output.isJson()) {
       ProgressReporter.printToSession(format(report) + "\n");
     }
-    declarations.restoreConfiguration(plan);
-    Plan started = recovery.start(request);
-    List<String> failures = new ArrayList<>(declarations.restoreAccess(started));
-    Outcome outcome = finish(started, command);
-    failures.addAll(outcome.failures());
-    failures.addAll(declarations.restoreTriggers(started));
-    if (resumeTtl) {
-      recovery.resumeTtl(request);
-    }
+    FullRestore.Outcome outcome = restore.run(resumeTtl);
     String warnings = String.join("\n", outcome.warnings());
     String result =
         command.output.render(
-            Report.of(recovery.plan(request), declarations, pending),
-            shown -> paragraphs(format(shown), warnings, formatOmissions(shown)));
-    if (!failures.isEmpty()) {
+            outcome.report(), shown -> paragraphs(format(shown), warnings, formatOmissions(shown)));
+    if (!outcome.failures().isEmpty()) {
       throw CommandException.failedWithOutput(
           result,
           "The recovery is incomplete. Remove what causes you can, and repeat the command:\n"
-              + String.join("\n", failures));
+              + String.join("\n", outcome.failures()));
     }
     return result;
-  }
-
-  /**
-   * How the jobs of a recovery have ended.
-   *
-   * @param failures a line for each table or key that was not restored
-   * @param warnings the distinct warnings of the completed jobs
-   */
-  private record Outcome(List<String> failures, Set<String> warnings) {}
-
-  /** Follows the jobs. */
-  private static Outcome finish(Plan started, JobCommand command) {
-    List<String> failures = new ArrayList<>();
-    Set<String> warnings = new TreeSet<>();
-    for (TableStep table : started.tables()) {
-      if (table.action() == Action.BLOCKED) {
-        failures.add(name(table) + ": " + table.note().orElse(""));
-      } else if (table.action() == Action.RESTORING) {
-        JobSummary job = command.follow(table.job());
-        if (job.finished() && job.stage() != Stage.COMPLETED) {
-          failures.add(name(table) + ": " + job.problem().orElse("The restore did not complete."));
-        } else if (job.finished()) {
-          job.problem().ifPresent(warnings::add);
-        }
-      }
-    }
-    started.keys().stream()
-        .filter(key -> key.action() == Action.BLOCKED)
-        .forEach(key -> failures.add("Key " + key.name() + ": " + key.note().orElse("")));
-    return new Outcome(failures, warnings);
-  }
-
-  private static String name(TableStep table) {
-    String account = AccountOption.unlessDefault(table.account());
-    return account.isEmpty() ? table.table() : table.table() + " of account " + account;
   }
 
   private static String format(Report plan) {
@@ -292,7 +217,7 @@ final class RestoreAll {
               + ": "
               + Formats.words(step.action().name())
               + "."
-              + step.reason().map(reason -> " " + reason.text).orElse(""));
+              + step.reason().map(reason -> " " + reason.text()).orElse(""));
       lines.add("  " + step.details());
     }
     return Formats.printable(lines.toString());

@@ -1,20 +1,11 @@
-package io.stillpoint.console.backup;
-
-import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
-import static io.stillpoint.console.command.Services.require;
+package io.stillpoint.backup.admin;
 
 import io.stillpoint.backup.admin.DisasterRecovery.Action;
 import io.stillpoint.backup.admin.DisasterRecovery.Plan;
-import io.stillpoint.console.command.CommandException;
-import io.stillpoint.console.job.RolloutOption;
 import io.stillpoint.engine.admin.AccessDefinition;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Declaration;
-import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.RoleDefinition;
-import io.stillpoint.engine.admin.Roles;
-import io.stillpoint.plugins.SharedConfiguration;
-import io.stillpoint.triggers.admin.Triggers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,19 +14,20 @@ import java.util.Optional;
 /**
  * Plans how a lost deployment's instances, settings, triggers, roles and issuers return (BKP-13).
  * They are created as the ordinary commands would, with the same checks, and replace nothing.
- *
- * @param choices the subjects that the operator has chosen, or {@code all}
  */
-record DeclarationRestore(
-    Optional<SharedConfiguration> configuration,
-    Optional<Triggers> triggers,
-    Optional<Roles> roles,
-    Optional<Jobs> jobs,
-    List<String> choices) {
+public final class DeclarationRestore {
   private static final String ALL = "all";
 
+  private final RecoveryTarget target;
+  private final List<String> choices;
+
+  DeclarationRestore(RecoveryTarget target, List<String> choices) {
+    this.target = target;
+    this.choices = choices;
+  }
+
   /** Why a step has nothing to restore. */
-  enum Reason {
+  public enum Reason {
     NOT_CHOSEN("It needs --declare."),
     LOST_JAR(
         "Its jar was in the lost database. Run backend:install with your copy. Without one, leave out its instances, whose tables are then restored to another backend."),
@@ -45,16 +37,20 @@ record DeclarationRestore(
     DELETED("It was deleted here."),
     NAME_TAKEN("Another one has its name here.");
 
-    final String text;
+    private final String text;
 
     Reason(String text) {
       this.text = text;
     }
+
+    public String text() {
+      return text;
+    }
   }
 
   /** The plan for one declaration, trigger, role or issuer. */
-  record Step(String subject, Action action, String details, Optional<Reason> reason) {
-    boolean needsChoice() {
+  public record Step(String subject, Action action, String details, Optional<Reason> reason) {
+    public boolean needsChoice() {
       return reason.equals(Optional.of(Reason.NOT_CHOSEN));
     }
   }
@@ -69,16 +65,14 @@ record DeclarationRestore(
     plan.declared().declarations().stream()
         .filter(saved -> !isShipped(saved))
         .forEach(saved -> steps.add(added.contains(saved) ? justAdded(saved) : step(saved)));
-    plan.declared()
-        .triggers()
-        .forEach((id, stored) -> steps.add(step(plan, id, require(triggers).decode(stored))));
+    plan.declared().triggers().forEach((id, stored) -> steps.add(step(plan, id, stored)));
     plan.declared().access().forEach((id, saved) -> steps.add(step(id, saved)));
     if (!choices.isEmpty() && plan.declared().problem().isPresent()) {
-      throw CommandException.failed(plan.declared().problem().get());
+      throw new AdminException(plan.declared().problem().get());
     }
     for (String choice : choices) {
       if (!choice.equals(ALL) && steps.stream().noneMatch(step -> step.subject().equals(choice))) {
-        throw CommandException.failed("The plan has no " + choice + ". Omit --declare to see it.");
+        throw new AdminException("The plan has no " + choice + ". Omit --declare to see it.");
       }
     }
     return steps;
@@ -94,7 +88,7 @@ record DeclarationRestore(
   }
 
   private Step step(Declaration saved) {
-    Optional<Declaration> missing = shared().missingPart(saved);
+    Optional<Declaration> missing = target.missingPart(saved);
     if (missing.isEmpty()) {
       return new Step(saved.key(), Action.RESTORED, saved.details(), Optional.of(Reason.KEPT));
     } else if (saved instanceof Declaration.Plugin) {
@@ -103,12 +97,11 @@ record DeclarationRestore(
     return ifChosen(saved.key(), missing.get().details());
   }
 
-  private Step step(Plan plan, String id, Triggers.Definition saved) {
+  private Step step(Plan plan, String id, String stored) {
     String subject = "trigger/" + id;
-    String details =
-        "posts %s/%s to %s".formatted(saved.account(), saved.table(), saved.url())
-            + (saved.secret().isEmpty() ? "" : " with the secret " + saved.secret());
-    if (require(triggers).list().stream().anyMatch(each -> each.definition().equals(saved))) {
+    RecoveryTarget.Trigger saved = target.describeTrigger(stored);
+    String details = saved.details();
+    if (saved.exists()) {
       return new Step(subject, Action.RESTORED, details, Optional.empty());
     } else if (!recoversTable(plan, saved)) {
       // Another table may have the name, and its items are not meant for this function.
@@ -123,7 +116,7 @@ record DeclarationRestore(
   private Step step(String id, AccessDefinition saved) {
     String subject = saved.subject();
     String details = saved.details();
-    return switch (require(roles).standingOf(id, saved)) {
+    return switch (target.roles().standingOf(id, saved)) {
       case PRESENT -> new Step(subject, Action.RESTORED, details, Optional.empty());
       case DELETED -> new Step(subject, Action.SKIP, details, Optional.of(Reason.DELETED));
       case NAME_TAKEN -> new Step(subject, Action.SKIP, details, Optional.of(Reason.NAME_TAKEN));
@@ -134,7 +127,7 @@ record DeclarationRestore(
     };
   }
 
-  private static boolean recoversTable(Plan plan, Triggers.Definition trigger) {
+  private static boolean recoversTable(Plan plan, RecoveryTarget.Trigger trigger) {
     return plan.tables().stream()
         .filter(
             table ->
@@ -163,12 +156,9 @@ record DeclarationRestore(
     for (Declaration saved : plan.declared().declarations()) {
       if (step(saved).action() == Action.RESTORE) {
         try {
-          shared()
-              .missingPart(saved)
-              .map(shared()::restore)
-              .ifPresent(job -> new RolloutOption().follow(require(jobs), job));
-        } catch (AdminException | CommandException e) {
-          throw CommandException.failed(
+          target.missingPart(saved).ifPresent(target::declare);
+        } catch (AdminException e) {
+          throw new AdminException(
               "Cannot restore %s, so no table's restore was started: %s"
                   .formatted(saved.key(), e.getMessage()));
         }
@@ -183,11 +173,11 @@ record DeclarationRestore(
   List<String> restoreTriggers(Plan plan) {
     List<String> failures = new ArrayList<>();
     for (Map.Entry<String, String> stored : plan.declared().triggers().entrySet()) {
-      Triggers.Definition saved = require(triggers).decode(stored.getValue());
-      Step step = step(plan, stored.getKey(), saved);
+
+      Step step = step(plan, stored.getKey(), stored.getValue());
       if (step.action() == Action.RESTORE) {
         try {
-          require(triggers).create(saved, new Triggers.Start.TrimHorizon());
+          target.createTrigger(stored.getValue());
         } catch (AdminException e) {
           failures.add(step.subject() + ": " + e.getMessage());
         }
@@ -203,16 +193,12 @@ record DeclarationRestore(
       Step step = step(saved.getKey(), saved.getValue());
       if (step.action() == Action.RESTORE) {
         try {
-          require(roles).restore(saved.getKey(), saved.getValue());
+          target.roles().restore(saved.getKey(), saved.getValue());
         } catch (AdminException e) {
           failures.add(step.subject() + ": " + e.getMessage());
         }
       }
     }
     return failures;
-  }
-
-  private SharedConfiguration shared() {
-    return require(configuration, PLUGIN_MANAGER);
   }
 }
