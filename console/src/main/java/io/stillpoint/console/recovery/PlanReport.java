@@ -97,7 +97,7 @@ public record PlanReport(
     List<Step> steps = plan.steps(choices);
     StringJoiner words = new StringJoiner(" ").add("recover");
     choices.forEach((subject, remedy) -> words.add("--choose").add(quote(subject + "=" + remedy)));
-    if (steps.stream().anyMatch(step -> step.remedy().kind() == Remedy.Kind.DISCARDS_WRITES)) {
+    if (steps.stream().anyMatch(Step::discardsWrites)) {
       words.add("--discard-writes");
     }
     return words.add("--confirm").add(RecoveryPlan.code(steps)).toString();

@@ -11,7 +11,6 @@ import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Finding;
-import io.stillpoint.engine.admin.Finding.Area;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.engine.admin.RecoveryPlan;
@@ -48,11 +47,6 @@ import picocli.CommandLine.Option;
       "  recover --choose table/Music=use-local --discard-writes --yes"
     })
 public final class Recover extends ShellCommand {
-  /**
-   * These remedies sign records, which can name any secret or file. Besides, an outdated record may
-   * still accept the revoked credential of the remote operator who asks.
-   */
-  private static final Set<Area> LOCAL_AREAS = Set.of(Area.DECLARATIONS, Area.KEYS);
 
   @Reference volatile Optional<RecoveryPlanner> plannerService;
   @Reference Instances instances;
@@ -95,7 +89,11 @@ public final class Recover extends ShellCommand {
       return renderPlan();
     }
     List<Step> steps = plan().steps(choices);
-    requireConsent(steps);
+    if (code != null && !RecoveryPlan.confirms(code, steps)) {
+      throw CommandException.failedWithOutput(
+          renderPlan(), "Nothing was applied, because the code is not that of the current plan.");
+    }
+    RecoveryPlan.requireConsent(steps, discardWrites);
     List<Applied> applied = new ArrayList<>();
     for (Step step : steps) {
       try {
@@ -112,21 +110,6 @@ public final class Recover extends ShellCommand {
       throw CommandException.failedWithOutput(text, "Recovery is not complete.");
     }
     return text;
-  }
-
-  private void requireConsent(List<Step> steps) {
-    // Without steps nothing is applied, so a confirmation that has succeeded can be repeated.
-    if (code != null && !steps.isEmpty() && !code.equals(RecoveryPlan.code(steps))) {
-      throw CommandException.failedWithOutput(
-          renderPlan(), "Nothing was applied, because the code is not that of the current plan.");
-    }
-    for (Step step : steps) {
-      if (step.remedy().kind() == Remedy.Kind.DISCARDS_WRITES && !discardWrites) {
-        throw CommandException.failed(
-            "Nothing was applied: %s=%s may give up acknowledged writes. Add --discard-writes to allow that."
-                .formatted(step.subject(), step.remedy().name()));
-      }
-    }
   }
 
   /** Audits each step, because the command line does not name the routine ones. */
@@ -191,13 +174,7 @@ public final class Recover extends ShellCommand {
     boolean needsShell =
         !isReadOnly()
             && invoker().isRemote()
-            && plan().steps(choices).stream().anyMatch(Recover::needsShell);
+            && plan().steps(choices).stream().anyMatch(Step::needsServerShell);
     return needsShell ? Set.of(Permission.SERVER_SHELL) : super.requiredGrants();
-  }
-
-  /** A choice can also take over the databases, functions or backup store of a clone's original. */
-  private static boolean needsShell(Step step) {
-    return LOCAL_AREAS.contains(step.area())
-        || (step.area() != Area.TABLES && step.remedy().kind() != Remedy.Kind.ROUTINE);
   }
 }

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,12 @@ public record RecoveryPlan(List<Section> sections) {
   public static final String SKIP = "skip";
 
   private static final int CODE_BYTES = 16;
+
+  /**
+   * These remedies sign records, which can name any secret or file. Besides, an outdated record may
+   * still accept the revoked credential of the remote operator who asks.
+   */
+  private static final Set<Area> LOCAL_AREAS = Set.of(Area.DECLARATIONS, Area.KEYS);
 
   /**
    * The answer of one {@link FindingSource}.
@@ -52,6 +59,19 @@ public record RecoveryPlan(List<Section> sections) {
 
   /** A remedy that is to be applied. */
   public record Step(Area area, String subject, Remedy remedy) {
+    /**
+     * Returns whether this needs {@link Permission#SERVER_SHELL}. A choice can also take over the
+     * databases, functions or backup store of a clone's original.
+     */
+    public boolean needsServerShell() {
+      return LOCAL_AREAS.contains(area)
+          || (area != Area.TABLES && remedy.kind() != Remedy.Kind.ROUTINE);
+    }
+
+    public boolean discardsWrites() {
+      return remedy.kind() == Remedy.Kind.DISCARDS_WRITES;
+    }
+
     /**
      * Applies the remedy. Blocks.
      *
@@ -123,6 +143,26 @@ public record RecoveryPlan(List<Section> sections) {
               .formatted(choice, finding.subject(), finding.problem()));
     }
     return chosen;
+  }
+
+  /** Any code confirms an empty list, so that a confirmation that has succeeded can be repeated. */
+  public static boolean confirms(String code, List<Step> steps) {
+    return steps.isEmpty() || code.equals(code(steps));
+  }
+
+  /**
+   * Checks all steps before the first is applied.
+   *
+   * @throws AdminException if one may give up writes, and the operator has not allowed that
+   */
+  public static void requireConsent(List<Step> steps, boolean mayDiscardWrites) {
+    for (Step step : steps) {
+      if (step.discardsWrites() && !mayDiscardWrites) {
+        throw new AdminException(
+            "Nothing was applied: %s=%s may give up acknowledged writes. Add --discard-writes to allow that."
+                .formatted(step.subject(), step.remedy().name()));
+      }
+    }
   }
 
   /**
