@@ -1,5 +1,6 @@
 package io.stillpoint.protocol.model;
 
+import static io.stillpoint.protocol.model.InvalidValueException.prefixed;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.bytes.Bytes;
@@ -143,16 +144,19 @@ public final class AttributeValues {
   private static AttributeValue strings(List<String> elements) {
     requireNonEmpty(elements, "An string set  may not be empty");
     if (new HashSet<>(elements).size() < elements.size()) {
-      throw InvalidValueException.of("Input collection " + elements + " contains duplicates.");
+      throw InvalidValueException.ofNumberOrDuplicate(
+          prefixed("Input collection " + elements + " contains duplicates."));
     }
     return new AttributeValue.SS(elements);
   }
 
   private static AttributeValue numbers(List<String> elements) {
-    requireNonEmpty(elements, "An number set  may not be empty");
+    if (elements.isEmpty()) {
+      throw InvalidValueException.ofNumberOrDuplicate(prefixed("An number set  may not be empty"));
+    }
     List<BigDecimal> numbers = elements.stream().map(AttributeValues::number).toList();
     if (new HashSet<>(numbers).size() < numbers.size()) {
-      throw new InvalidValueException("Input collection contains duplicates");
+      throw InvalidValueException.ofNumberOrDuplicate("Input collection contains duplicates");
     }
     return new AttributeValue.NS(numbers);
   }
@@ -160,8 +164,8 @@ public final class AttributeValues {
   private static AttributeValue binaries(List<String> elements) {
     requireNonEmpty(elements, "Binary sets should not be empty");
     if (new HashSet<>(elements).size() < elements.size()) {
-      throw InvalidValueException.of(
-          "Input collection " + elements + "of type BS contains duplicates.");
+      throw InvalidValueException.ofNumberOrDuplicate(
+          prefixed("Input collection " + elements + "of type BS contains duplicates."));
     }
     return new AttributeValue.BS(
         elements.stream().map(text -> Bytes.wrap(Base64.getDecoder().decode(text))).toList());
@@ -175,14 +179,14 @@ public final class AttributeValues {
 
   private static BigDecimal number(String text) {
     if (text.isEmpty()) {
-      throw new InvalidValueException(NOT_NUMERIC);
+      throw InvalidValueException.ofNumberOrDuplicate(NOT_NUMERIC);
     }
     try {
       return Numbers.parse(text);
     } catch (NumberFormatException e) {
-      throw new InvalidValueException(NOT_NUMERIC + ": " + text);
+      throw InvalidValueException.ofNumberOrDuplicate(NOT_NUMERIC + ": " + text);
     } catch (NumberRangeException e) {
-      throw new InvalidValueException(
+      throw InvalidValueException.ofNumberOrDuplicate(
           switch (e.reason()) {
             case OVERFLOW ->
                 "Number overflow. Attempting to store a number with magnitude larger than supported"

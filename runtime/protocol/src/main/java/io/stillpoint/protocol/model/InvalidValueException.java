@@ -11,28 +11,54 @@ import io.stillpoint.protocol.error.Throwables;
 final class InvalidValueException extends ServiceException {
   private static final long serialVersionUID = 1L;
 
-  private final boolean standalone;
+  private final Kind kind;
 
-  private InvalidValueException(String message, boolean standalone) {
+  /** Decides for which parameters the message receives context. */
+  enum Kind {
+    /** For all that have one. */
+    GENERAL,
+    /** For all but ExclusiveStartKey. */
+    NUMBER_OR_DUPLICATE,
+    /** For none. */
+    STANDALONE
+  }
+
+  private InvalidValueException(String message, Kind kind) {
     super(ErrorType.VALIDATION, message);
-    this.standalone = standalone;
+    this.kind = kind;
   }
 
   InvalidValueException(String message) {
-    this(message, false);
+    this(message, Kind.GENERAL);
   }
 
   /** Creates an exception with the message of {@link #invalidParameter}. */
   static InvalidValueException of(String detail) {
-    return new InvalidValueException(Throwables.message(invalidParameter(detail)));
+    return new InvalidValueException(prefixed(detail));
   }
 
   /** Creates an exception whose message {@link #withContext} leaves unchanged. */
   static InvalidValueException standalone(String message) {
-    return new InvalidValueException(message, true);
+    return new InvalidValueException(message, Kind.STANDALONE);
+  }
+
+  /** Creates an exception about a number, a number set, or a duplicate in any set. */
+  static InvalidValueException ofNumberOrDuplicate(String message) {
+    return new InvalidValueException(message, Kind.NUMBER_OR_DUPLICATE);
+  }
+
+  /** Returns the message of {@link #invalidParameter}. */
+  static String prefixed(String detail) {
+    return Throwables.message(invalidParameter(detail));
+  }
+
+  Kind kind() {
+    return kind;
   }
 
   ServiceException withContext(String prefix, String suffix) {
-    return standalone ? this : ServiceException.validation(prefix + getMessage() + suffix);
+    return kind == Kind.STANDALONE
+        ? this
+        : ServiceException.validation(prefix + getMessage() + suffix);
   }
 }

@@ -3,7 +3,6 @@ package io.stillpoint.protocol.model;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.ItemSize;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.expression.Expression;
 import io.stillpoint.protocol.expression.Syntax;
 import io.stillpoint.protocol.json.Json;
@@ -210,17 +209,9 @@ final class Parameters {
     try {
       return input.attributes("ExclusiveStartKey");
     } catch (InvalidValueException e) {
-      String message = Throwables.message(e);
-      boolean standalone =
-          List.of(
-                  "contains duplicates",
-                  "number set",
-                  "numeric value",
-                  "significant digits",
-                  "number with magnitude")
-              .stream()
-              .anyMatch(message::contains);
-      throw standalone ? e : e.withContext("The provided starting key is invalid: ", "");
+      throw e.kind() == InvalidValueException.Kind.NUMBER_OR_DUPLICATE
+          ? e
+          : e.withContext("The provided starting key is invalid: ", "");
     }
   }
 }
