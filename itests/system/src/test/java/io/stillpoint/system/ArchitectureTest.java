@@ -316,7 +316,39 @@ class ArchitectureTest {
                 "sun\\.misc\\.Signal|\"/(proc|sys|dev)\\b",
                 // Syncing what was not opened for writing, which is how a folder is synced.
                 "FileChannel\\.open\\((?![^{]*WRITE)[^{]*\\{\\s*\\w+\\.force"));
-    List<String> callers = new ArrayList<>();
+    assertEquals(List.of("Platform"), sourcesWith(posix));
+  }
+
+  /**
+   * Give a problem a type or a code instead of searching its text. The pattern goes by names, and
+   * allows a test for a final period.
+   */
+  @Test
+  void onlyForeignMessagesAreSearched() throws IOException {
+    String text = "(?i:message|reason|problem|refusal|rejection)(\\([^()]*\\))?\\)?";
+    Pattern search =
+        Pattern.compile(
+            text
+                + "(\\.(get|orElse|orElseThrow|toLowerCase)\\([^()]*\\))?\\s*(\\.|::)"
+                + "(contains|startsWith|endsWith|matches(?=\\(\"))\\b(?!\\(\"\\.\"\\))"
+                + "|\\.matcher\\([\\w.(]*"
+                + text
+                + "\\)");
+    assertEquals(
+        List.of(
+            "CredentialChain", // AWS SDK
+            "FileItems", // Only hides the values that an error quotes
+            "HttpServer", // Operating system
+            "InstanceFailure", // Backends
+            "OsgiLog", // Felix
+            "SeedFiles", // Jackson
+            "SqlErrors"), // PostgreSQL
+        sourcesWith(search));
+  }
+
+  /** Returns the sorted names of the product's classes whose source has a match. */
+  private static List<String> sourcesWith(Pattern pattern) throws IOException {
+    List<String> names = new ArrayList<>();
     for (JavaClass type :
         main.that(resideOutsideOfPackages(packages(PROJECT, "bench fixtures simulator tck")))) {
       Path source =
@@ -324,11 +356,11 @@ class ArchitectureTest {
               Path.of(type.getSource().orElseThrow().getUri())
                   .toString()
                   .replaceFirst("target/classes/(.*)\\.class", "src/main/java/$1.java"));
-      if (Files.exists(source) && posix.matcher(Files.readString(source)).find()) {
-        callers.add(type.getSimpleName());
+      if (Files.exists(source) && pattern.matcher(Files.readString(source)).find()) {
+        names.add(type.getSimpleName());
       }
     }
-    assertEquals(List.of("Platform"), callers);
+    return names.stream().sorted().toList();
   }
 
   @Test

@@ -126,7 +126,10 @@ final class SeedFiles {
     }
   }
 
-  /** Returns the line and cause of a syntax error. The library's own message can quote an item. */
+  /**
+   * Returns the line and cause of a syntax error. Jackson's own message can quote an item, but is
+   * all that reveals a wrong encoding.
+   */
   private static String describe(JsonProcessingException error) {
     if (error.getLocation() == null) {
       return ": a value is too long or nested too deeply";

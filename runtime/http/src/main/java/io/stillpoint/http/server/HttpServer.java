@@ -107,17 +107,17 @@ public final class HttpServer implements AutoCloseable {
   /** Java reports these errors as one exception type, with only the operating system's text. */
   private static String describeBindFailure(Settings settings, Throwable cause) {
     String where = "Port " + settings.port() + " on " + settings.host();
-    String text = String.valueOf(cause.getMessage());
-    if (text.contains("in use")) {
+    String message = String.valueOf(cause.getMessage());
+    if (message.contains("in use")) {
       return where + " is in use. Choose another with --port.";
     }
-    if (text.contains("ermission denied")) {
+    if (message.contains("ermission denied")) {
       return where + " requires elevated privileges. Choose port 1024 or higher with --port.";
     }
-    if (text.contains("assign requested address")) {
+    if (message.contains("assign requested address")) {
       return settings.host() + " is not an address of this machine. Use 127.0.0.1.";
     }
-    return where + " cannot be bound: " + text + ". Choose another with --port.";
+    return where + " cannot be bound: " + message + ". Choose another with --port.";
   }
 
   /** Returns the listener's URL. */
