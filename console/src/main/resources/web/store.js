@@ -10,12 +10,15 @@ const ACTION_TIMEOUT_MILLIS = 120_000;
 const NOT_RESPONDING = 'The server is not responding.';
 const UPLOAD_PART_BYTES = 256 * 1024;
 
-/** The pause between two reads of each resource under /api/, in seconds. A name may continue after a colon. */
+/**
+ * The pause between two reads of a resource under /api/, in seconds. A name may continue after a colon. Resources that
+ * are not listed have the default, and exist only once a page has asked for them.
+ */
 const INTERVALS = {
   session: 3, requests: 1, swaps: 1, jobs: 1, backends: 2, poller: 2, health: 3, tables: 5, metrics: 5, plugins: 0.3,
-  servers: 3, table: 2, backups: 3, archives: 5, verifications: 3, migrations: 1, instances: 2, recovery: 10,
-  access: 3, triggers: 2,
+  table: 2, archives: 5, migrations: 1, instances: 2, recovery: 10, triggers: 2,
 };
+const DEFAULT_INTERVAL = 3;
 
 /**
  * @typedef {object} Resource
@@ -98,7 +101,7 @@ async function read(name) {
   const outcome = await pending.then((data) => ({ data, error: null }), (error) => ({ error: error.message }));
   // Signing in or out starts a newer read, which must win.
   if (resource.pending !== pending) return;
-  const due = performance.now() + INTERVALS[name.split(':')[0]] * 1000;
+  const due = performance.now() + (INTERVALS[name.split(':')[0]] ?? DEFAULT_INTERVAL) * 1000;
   Object.assign(resource, outcome, { pending: null, due });
   if (name === 'requests') {
     if (outcome.error) traffic.interrupt();
@@ -110,7 +113,7 @@ async function read(name) {
 /** Reads those of the named resources that are due. */
 export function poll(names) {
   for (const name of ['session', ...(resources.session.data?.mayRead ? names : [])]) {
-    const { pending, due = 0 } = resources[name];
+    const { pending, due = 0 } = (resources[name] ??= {});
     if (!pending && due <= performance.now()) read(name);
   }
 }
