@@ -107,9 +107,7 @@ public record BackupJob(
      * SOURCE if the archive had not reached that time.
      */
     TIME,
-    /**
-     * The table document whose settings a recovered or imported table gets when it becomes ACTIVE.
-     */
+    /** The table document whose deferred attributes a loaded table gets when it becomes ACTIVE. */
     SETTINGS,
     /** The bucket of an import or export. */
     BUCKET,

@@ -22,6 +22,7 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.RecordSigner;
 import io.stillpoint.engine.deployment.signed.DeletionSigner;
 import io.stillpoint.engine.feature.FeatureHost;
@@ -34,6 +35,8 @@ import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TablePath;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
@@ -174,6 +177,26 @@ public final class BackupService implements AutoCloseable {
     return BackupJob.create(kind, table, context.now());
   }
 
+  /**
+   * Creates the request of a job that loads a new table, without storing it.
+   *
+   * @param table see {@link TablePath#begin}
+   */
+  public BackupJob newLoad(TablePath path, TableDefinition source, TableDefinition table) {
+    Kind kind =
+        switch (path) {
+          case RESTORE, DISASTER_RECOVERY -> Kind.RESTORE;
+          case IMPORT, SEED -> Kind.IMPORT;
+          case MIGRATION -> throw new IllegalArgumentException("a migration has its own job");
+        };
+    TableDefinition loading = path.begin(source, table);
+    TableDefinition planned = path.finish(source, loading, table.created());
+    return newJob(kind, loading)
+        .with(
+            Parameter.SETTINGS,
+            planned.equals(loading) ? null : TableDocument.encode(planned).utf8());
+  }
+
   public BackupQueue jobs() {
     return context.jobs();
   }
@@ -236,7 +259,11 @@ public final class BackupService implements AutoCloseable {
 
   /** Returns whether this deployment has completed the disaster recovery of a lost table. */
   public boolean wasRecovered(TableId lost) {
-    return context.host().metadata().get(RecoveredTable.COLLECTION, lost.toString()).isPresent();
+    return context
+        .host()
+        .metadata()
+        .get(MetadataCollection.RECOVERED_TABLES, lost.toString())
+        .isPresent();
   }
 
   /** Returns the definition of a table that can be backed up or exported. */

@@ -12,6 +12,7 @@ import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.job.JobHandler.Step;
 import io.stillpoint.engine.job.transfer.Pipeline;
 import io.stillpoint.engine.job.transfer.Range;
@@ -23,6 +24,7 @@ import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TablePath;
 import io.stillpoint.format.table.TableStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -244,8 +246,7 @@ final class LoadHandler extends BackupJobHandler {
     String saved = job().get(BackupJob.Parameter.SETTINGS);
     if (saved != null) {
       table =
-          RecoveredTable.withSettings(
-              table, TableDocument.decode(Bytes.utf8(saved)), context.now());
+          TablePath.finishAsPlanned(TableDocument.decode(Bytes.utf8(saved)), table, context.now());
     }
     context.host().activate(target.copy(), table);
     context.onStep().accept(BackupStep.ACTIVATED);
@@ -278,7 +279,7 @@ final class LoadHandler extends BackupJobHandler {
                 context
                     .host()
                     .metadata()
-                    .add(RecoveredTable.COLLECTION, lost.toString(), Bytes.EMPTY));
+                    .add(MetadataCollection.RECOVERED_TABLES, lost.toString(), Bytes.EMPTY));
   }
 
   /**

@@ -32,8 +32,10 @@ import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableAttribute;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableMigration;
+import io.stillpoint.format.table.TablePath;
 import io.stillpoint.format.table.TimeToLive;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -167,7 +169,9 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     TableDefinition table = definition(next, "Music");
     assertEquals(
         List.of("tags", "stream", "point-in-time recovery", "deletion protection"),
-        RecoveredTable.describeSettings(table));
+        TablePath.DISASTER_RECOVERY.copiesBeyond(TablePath.RESTORE, table).stream()
+            .map(TableAttribute::label)
+            .toList());
     assertEquals(Optional.empty(), table.setting(TimeToLive.SETTING));
     next.recovery.resumeTtl(ALL);
     assertEquals(

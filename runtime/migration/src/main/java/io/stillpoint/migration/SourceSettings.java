@@ -5,13 +5,13 @@ import static io.stillpoint.migration.SourceTable.list;
 import static io.stillpoint.migration.SourceTable.number;
 import static io.stillpoint.migration.SourceTable.text;
 
-import io.stillpoint.backup.RecoveredTable;
 import io.stillpoint.backup.request.TableSchema;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableMigration;
+import io.stillpoint.format.table.TablePath;
 import io.stillpoint.format.table.TableTags;
 import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.protocol.error.ServiceException;
@@ -86,7 +86,7 @@ final class SourceSettings {
     RestoreTarget target =
         RestoreTarget.from(new Json.Obj(Map.of("TargetTableName", new Json.Str(name))));
     CreateTable request = target.toCreateTable(TableSchema.ofDefinition(new Json.Obj(members)));
-    return tables.withStreamAndTags(tables.define(account, request, now), request);
+    return tables.define(account, request, now);
   }
 
   /**
@@ -106,10 +106,15 @@ final class SourceSettings {
     return supported;
   }
 
-  /** Asks the schema's parser, which rejects the members that it does not know. */
-  private static boolean isSupported(Map.Entry<String, Json> member) {
+  /**
+   * Asks the schema's parser, which rejects the members that it does not know, or that belong to
+   * the other billing mode.
+   */
+  private boolean isSupported(Map.Entry<String, Json> member) {
+    Map<String, Json> members = new LinkedHashMap<>(description.object().members());
+    members.keySet().retainAll(List.of(member.getKey(), "BillingModeSummary"));
     try {
-      TableSchema.ofDefinition(new Json.Obj(Map.ofEntries(member)));
+      TableSchema.ofDefinition(new Json.Obj(members));
       return true;
     } catch (IllegalArgumentException e) {
       return false;
@@ -197,8 +202,8 @@ final class SourceSettings {
 
   /** Returns the read-only copy. Its loads bypass the change log, so it cannot have one yet. */
   TableDefinition toCopy() {
-    return withCapacityOfSource(definition)
-        .with(ChangeLogSettings.SETTING, null)
+    return TablePath.MIGRATION
+        .begin(definition, definition)
         .with(TableMigration.SETTING, source.migration());
   }
 
@@ -208,17 +213,15 @@ final class SourceSettings {
    */
   TableDefinition toWritable(TableDefinition copy, Instant now) {
     noteChangedIndexes(copy);
-    TableDefinition table = withCapacityOfSource(copy);
+    TableDefinition table = TablePath.MIGRATION.finish(definition, copy, now);
     if (!failed.contains(READ_TTL) && !ttlAttribute(copy).equals(ttlAttribute(definition))) {
       notes.add("TTL is disabled, because the source's setting has changed. Use UpdateTimeToLive.");
       table = table.with(TimeToLive.SETTING, null);
     }
-    // Adds the stream, recovery and deletion protection, which a read-only copy lacks.
-    table = RecoveredTable.withSettings(table, definition, now);
-    TableDefinition ownerOfTags = failed.contains(READ_TAGS) ? copy : definition;
-    return table
-        .with(TableTags.SETTING, ownerOfTags.setting(TableTags.SETTING).orElse(null))
-        .with(TableMigration.SETTING, null);
+    if (failed.contains(READ_TAGS)) {
+      table = table.with(TableTags.SETTING, copy.setting(TableTags.SETTING).orElse(null));
+    }
+    return table.with(TableMigration.SETTING, null);
   }
 
   private void noteChangedIndexes(TableDefinition copy) {
@@ -231,14 +234,6 @@ final class SourceSettings {
         notes.add(subject + " differs from the copy's. Delete and create it with UpdateTable.");
       }
     }
-  }
-
-  private TableDefinition withCapacityOfSource(TableDefinition table) {
-    return table.withSettings(
-        definition.billingMode(),
-        definition.throughput(),
-        definition.tableClass(),
-        /* newDeletionProtection= */ false);
   }
 
   private static Optional<String> ttlAttribute(TableDefinition table) {

@@ -3,7 +3,6 @@ package io.stillpoint.backup.recovery;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.backup.BackupJob;
 import io.stillpoint.backup.BackupService;
-import io.stillpoint.backup.RecoveredTable;
 import io.stillpoint.backup.admin.DisasterRecovery;
 import io.stillpoint.backup.admin.DisasterRecovery.Action;
 import io.stillpoint.backup.admin.DisasterRecovery.SourceKind;
@@ -22,8 +21,9 @@ import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.RestoreSummary;
+import io.stillpoint.format.table.TableAttribute;
 import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TablePath;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.protocol.error.ErrorType;
@@ -104,7 +104,10 @@ final class TableRecovery {
       return step(Action.SKIP, "It was recovered, and deleted since. See --deleted.");
     }
     TableDefinition definition = selector.latestDefinition(source, saved);
-    settings = RecoveredTable.describeSettings(definition);
+    settings =
+        TablePath.DISASTER_RECOVERY.copiesBeyond(TablePath.RESTORE, definition).stream()
+            .map(TableAttribute::label)
+            .toList();
     pausedTtl = ttlAttribute(definition).orElse("");
     if (existing != null) {
       return describeExisting(existing, source);
@@ -215,8 +218,8 @@ final class TableRecovery {
       return step(Action.RESTORE, notes);
     }
     BackupJob job =
-        withSource(context.service().newJob(BackupJob.Kind.RESTORE, table), source)
-            .with(BackupJob.Parameter.SETTINGS, TableDocument.encode(definition).utf8())
+        withSource(
+                context.service().newLoad(TablePath.DISASTER_RECOVERY, definition, table), source)
             .from(context.request().from());
     jobId = context.operations().startRestore(job, instance).id();
     return step(Action.RESTORING, notes);
@@ -287,8 +290,7 @@ final class TableRecovery {
             source.time());
     return context
         .operations()
-        .planRestore(definition, BackupAdmin.target(choice.table().name()), summary)
-        .table()
+        .deriveRestored(definition, BackupAdmin.target(choice.table().name()), summary)
         .with(RestoreSummary.ORIGIN, source.table().id())
         .with(RestoreSummary.PAUSED_TTL, ttlAttribute(definition).orElse(null));
   }

@@ -23,6 +23,7 @@ import io.stillpoint.engine.request.Caller;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TablePath;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.protocol.error.ErrorType;
@@ -247,11 +248,16 @@ public final class BackupOperations {
         instance);
   }
 
+  /** Returns a job for {@link #startRestore}. The caller adds its FOLDER or SOURCE. */
+  private BackupJob planRestore(
+      TableDefinition source, RestoreTarget target, RestoreSummary summary) {
+    return service.newLoad(TablePath.RESTORE, source, deriveRestored(source, target, summary));
+  }
+
   /**
-   * Applies the overrides and returns a job for {@link #startRestore}. The caller adds its FOLDER
-   * or SOURCE.
+   * Defines a new table with the source's schema and the overrides, by the rules of CreateTable.
    */
-  public BackupJob planRestore(
+  public TableDefinition deriveRestored(
       TableDefinition source, RestoreTarget target, RestoreSummary summary) {
     Json.Obj schema =
         TableSchema.withEncryption(
@@ -277,7 +283,7 @@ public final class BackupOperations {
                 + " does not match a secondary index of the source table and cannot be created during restore");
       }
     }
-    return service.newJob(Kind.RESTORE, table.with(RestoreSummary.SETTING, summary));
+    return table.with(RestoreSummary.SETTING, summary);
   }
 
   /**

@@ -3,6 +3,8 @@ package io.stillpoint.backup.request;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.model.CreateTable;
+import io.stillpoint.protocol.validation.Shape;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,7 +13,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Extracts from a TableDescription the CreateTable members that a restore or import keeps. */
+/** Converts a TableDescription to the members of a CreateTable request. */
 public final class TableSchema {
   /** Members of a description that are no settings, or that become another member. */
   private static final Pattern DESCRIPTIVE =
@@ -37,15 +39,13 @@ public final class TableSchema {
       requireOnly(Set.of("Table"), definition);
       return ofDefinition(description);
     }
-    Map<String, Json> table = new LinkedHashMap<>(withEncryption(definition).members());
-    table.putAll(
+    Map<String, Json> table =
         pick(
             definition,
-            "GlobalSecondaryIndexes",
-            "WarmThroughput",
-            "StreamSpecification",
-            "Tags",
-            "DeletionProtectionEnabled"));
+            CreateTable.SHAPE.members().stream().map(Shape.Member::name).toArray(String[]::new));
+    table.putAll(withEncryption(definition).members());
+    // Those of the schema lack their warm throughput.
+    table.putAll(pick(definition, "GlobalSecondaryIndexes"));
     boolean onDemand =
         new Json.Str(TableDefinition.PAY_PER_REQUEST).equals(table.get("BillingMode"));
     requireOnly(applicable(table, onDemand), definition);
@@ -85,8 +85,8 @@ public final class TableSchema {
   }
 
   /**
-   * Converts a TableDescription. Also accepts a CreateTable request. As in DynamoDB, streams, tags
-   * and deletion protection are left out.
+   * Extracts the schema, which descriptions of backups and imports show and a restore derives its
+   * table from. Also accepts a CreateTable request.
    */
   public static Json.Obj of(Json.Obj description) {
     Map<String, Json> table =

@@ -18,7 +18,7 @@ import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.JobReport.Outcome;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TablePath;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
@@ -134,16 +134,9 @@ final class TransferOperations {
         });
   }
 
-  /** The stream and the deletion protection begin when the table is complete. */
   BackupJob planImport(String account, CreateTable request) {
     TableDefinition table = tables.define(account, request, null);
-    return service
-        .newJob(
-            Kind.IMPORT,
-            table.withSettings(table.billingMode(), table.throughput(), table.tableClass(), false))
-        .with(
-            Parameter.SETTINGS,
-            TableDocument.encode(tables.withStreamAndTags(table, request)).utf8());
+    return service.newLoad(TablePath.IMPORT, table, table);
   }
 
   /** Starts a job, or returns the job that an earlier request with the same token started. */

@@ -23,7 +23,7 @@ import io.stillpoint.engine.job.transfer.TableSink;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TablePath;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.model.CreateTable;
 import io.stillpoint.protocol.model.TableChange;
@@ -54,7 +54,7 @@ record SeedLoader(
   }
 
   private TableDefinition define(CreateTable request) {
-    return tables.withStreamAndTags(tables.define(ACCOUNT, request, null), request);
+    return tables.define(ACCOUNT, request, null);
   }
 
   private TableDefinition define(SeedTable seed) {
@@ -65,28 +65,20 @@ record SeedLoader(
     return table;
   }
 
-  /** Seeded items have no change records, and a table that fails to load leaves no stream. */
-  private static TableDefinition whileLoading(TableDefinition table) {
-    return table
-        .withSettings(
-            table.billingMode(),
-            table.throughput(),
-            table.tableClass(),
-            /* newDeletionProtection= */ false)
-        .with(ChangeLogSettings.SETTING, null);
+  private static TableDefinition finished(TableDefinition table) {
+    return TablePath.SEED.finish(table, TablePath.SEED.begin(table, table), table.created());
   }
 
   /** Loads a table through an import, which any server can finish after a crash. */
   void loadAsJob(SeedTable seed, String instance) {
     TableDefinition table = define(seed);
     if (seed.items().isEmpty()) {
-      host.create(table.withStatus(TableStatus.CREATING, table.created()), instance);
+      host.create(finished(table).withStatus(TableStatus.CREATING, table.created()), instance);
       return;
     }
     BackupJob request =
         service
-            .newJob(BackupJob.Kind.IMPORT, whileLoading(table))
-            .with(Parameter.SETTINGS, TableDocument.encode(table).utf8())
+            .newLoad(TablePath.SEED, table, table)
             .with(Parameter.PATH, LocalFiles.encode(seed.items()))
             .with(Parameter.FORMAT, LocalFiles.BY_NAME.encode());
     JobSummary job = jobs.await(service.startLoading(request, instance).id(), running -> true);
@@ -101,14 +93,14 @@ record SeedLoader(
    */
   void loadDirectly(SeedTable seed) {
     TableDefinition table = define(seed);
-    host.create(whileLoading(table), DevelopmentInstance.NAME);
+    host.create(TablePath.SEED.begin(table, table), DevelopmentInstance.NAME);
     LocatedTable empty =
         host.registration(ACCOUNT, table.name(), TableData.defaultDeadline())
             .filter(row -> row.table().equals(table.id()))
             .flatMap(host::locate)
             .orElseThrow(() -> TableErrors.inUse(table.name(), "created"));
     fill(host.data(empty), LocalFiles.open(seed.items(), LocalFiles.BY_NAME, table));
-    host.activate(empty, table);
+    host.activate(empty, finished(table));
   }
 
   private static void fill(TableData target, ItemSource source) {

@@ -30,7 +30,8 @@ public record ChangeLogSettings(
     long floor,
     Map<String, String> pins) {
   public static final TableSetting<ChangeLogSettings> SETTING =
-      new TableSetting<>("changeLog", ChangeLogSettings::encode, ChangeLogSettings::decode);
+      new TableSetting<>(
+          TableAttribute.CHANGE_LOG, ChangeLogSettings::encode, ChangeLogSettings::decode);
 
   private static final ChangeLogSettings NONE = new ChangeLogSettings(List.of(), 0, 0, 0, Map.of());
 
@@ -96,8 +97,15 @@ public record ChangeLogSettings(
 
   /** Forgets all streams. An enabled one gets a successor that differs only in its ID. */
   public ChangeLogSettings withStreamReplaced(Instant now) {
+    return withStreamLike(this, now);
+  }
+
+  /**
+   * Forgets all streams, and begins one that differs only in its ID from another log's enabled one.
+   */
+  ChangeLogSettings withStreamLike(ChangeLogSettings model, Instant now) {
     List<StreamDefinition> next =
-        enabledStream().stream()
+        model.enabledStream().stream()
             .map(
                 old ->
                     new StreamDefinition(

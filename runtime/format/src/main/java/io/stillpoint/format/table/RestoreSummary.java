@@ -14,7 +14,7 @@ import java.util.Map;
 public record RestoreSummary(String backupArn, String tableArn, Instant time) {
   public static final TableSetting<RestoreSummary> SETTING =
       new TableSetting<>(
-          "restore",
+          TableAttribute.RESTORE_SUMMARY,
           summary ->
               Map.of(
                   "backupArn",
@@ -32,7 +32,7 @@ public record RestoreSummary(String backupArn, String tableArn, Instant time) {
   /** The ID of the table from whose items disaster recovery has created this one. */
   public static final TableSetting<TableId> ORIGIN =
       new TableSetting<>(
-          "recoveredFrom",
+          TableAttribute.RECOVERED_FROM,
           id -> Map.of("table", AttributeValue.s(id.toString())),
           fields -> TableId.of(fields.text("table")));
 
@@ -42,7 +42,7 @@ public record RestoreSummary(String backupArn, String tableArn, Instant time) {
    */
   public static final TableSetting<String> PAUSED_TTL =
       new TableSetting<>(
-          "pausedTtl",
+          TableAttribute.PAUSED_TTL,
           attribute -> Map.of("attribute", AttributeValue.s(attribute)),
           fields -> fields.text("attribute"));
 

@@ -12,7 +12,7 @@ import java.util.Map;
 public record TableAdoption(long id) {
   public static final TableSetting<TableAdoption> SETTING =
       new TableSetting<>(
-          "adoption",
+          TableAttribute.ADOPTION,
           adoption -> Map.of("id", AttributeValue.n(adoption.id())),
           fields -> new TableAdoption(fields.number("id")));
 }

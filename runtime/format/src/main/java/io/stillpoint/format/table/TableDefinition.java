@@ -169,7 +169,11 @@ public record TableDefinition(
 
   /** Returns a copy with the given value of an optional setting. Null removes the setting. */
   public <T> TableDefinition with(TableSetting<T> setting, @Nullable T value) {
-    return copy(status, indexes, nextSpace, dueAt, swap, lineage, settings.with(setting, value));
+    return with(settings.with(setting, value));
+  }
+
+  TableDefinition with(TableSettings newSettings) {
+    return copy(status, indexes, nextSpace, dueAt, swap, lineage, newSettings);
   }
 
   /** Keeps the table's identity and key, and the values of {@link #withSettings}. */

@@ -13,7 +13,7 @@ public record TableEncryption(String keyArn) {
   /** Absent unless SSESpecification is enabled. */
   public static final TableSetting<TableEncryption> SETTING =
       new TableSetting<>(
-          "encryption",
+          TableAttribute.ENCRYPTION,
           encryption -> Map.of("keyArn", AttributeValue.s(encryption.keyArn())),
           fields -> new TableEncryption(fields.text("keyArn")));
 }

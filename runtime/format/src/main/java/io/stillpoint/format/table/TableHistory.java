@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 public record TableHistory(long payPerRequest, long tableClass, Map<Integer, Capacity> capacity) {
   /** Absent until one of the settings changes. */
   public static final TableSetting<TableHistory> SETTING =
-      new TableSetting<>("history", TableHistory::encode, TableHistory::decode);
+      new TableSetting<>(TableAttribute.HISTORY, TableHistory::encode, TableHistory::decode);
 
   /**
    * The definition before the UpdateTable that is in progress. Present only while the table is
@@ -28,13 +28,13 @@ public record TableHistory(long payPerRequest, long tableClass, Map<Integer, Cap
    */
   public static final TableSetting<TableDefinition> BEFORE_UPDATE =
       new TableSetting<>(
-          "beforeUpdate",
+          TableAttribute.BEFORE_UPDATE,
           table -> Map.of("document", AttributeValue.s(TableDocument.encode(table).utf8())),
           fields -> TableDocument.decode(Bytes.utf8(fields.text("document"))));
 
   /** Present if the request that created the table named a class, even the default one. */
   public static final TableSetting<Boolean> CLASS_REQUESTED =
-      new TableSetting<>("classRequested", present -> Map.of(), fields -> true);
+      new TableSetting<>(TableAttribute.CLASS_REQUESTED, present -> Map.of(), fields -> true);
 
   /** No setting has changed. */
   public static final TableHistory NONE = new TableHistory(0, 0, Map.of());

@@ -25,7 +25,7 @@ public record TableMigration(
     String export,
     boolean complete) {
   public static final TableSetting<TableMigration> SETTING =
-      new TableSetting<>("migration", TableMigration::encode, TableMigration::decode);
+      new TableSetting<>(TableAttribute.MIGRATION, TableMigration::encode, TableMigration::decode);
 
   /** Returns the setting of a copy that has caught up. */
   public TableMigration completed() {

@@ -5,13 +5,23 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Names an optional table setting and converts it to and from a map in the table document. Each
- * setting has one constant of this type.
+ * Converts an optional table setting to and from a map in the table document. Each setting has one
+ * constant of this type.
  *
- * @param name the stored name, which must never change
  * @param <T> the setting's immutable value
  */
-public record TableSetting<T>(
-    String name,
-    Function<T, Map<String, AttributeValue>> encoder,
-    Function<DocumentFields, T> decoder) {}
+public final class TableSetting<T> {
+  final String name;
+  final Function<T, Map<String, AttributeValue>> encoder;
+  final Function<DocumentFields, T> decoder;
+
+  /** The attribute gives the setting its stored name, and declares where it survives. */
+  TableSetting(
+      TableAttribute attribute,
+      Function<T, Map<String, AttributeValue>> encoder,
+      Function<DocumentFields, T> decoder) {
+    this.name = attribute.storedName().orElseThrow();
+    this.encoder = encoder;
+    this.decoder = decoder;
+  }
+}

@@ -25,22 +25,27 @@ public final class TableSettings {
 
   @SuppressWarnings("unchecked") // Only the setting's own decoder stores a value under its name.
   <T> Optional<T> get(TableSetting<T> setting) {
-    AttributeValue value = stored.get(setting.name());
+    AttributeValue value = stored.get(setting.name);
     if (value == null) {
       return Optional.empty();
     }
     return Optional.of(
         (T)
             decoded.computeIfAbsent(
-                setting.name(), name -> setting.decoder().apply(DocumentFields.of(value))));
+                setting.name, name -> setting.decoder.apply(DocumentFields.of(value))));
   }
 
   <T> TableSettings with(TableSetting<T> setting, @Nullable T value) {
+    return with(
+        setting.name, value == null ? null : new AttributeValue.M(setting.encoder.apply(value)));
+  }
+
+  TableSettings with(String name, @Nullable AttributeValue value) {
     Map<String, AttributeValue> next = new HashMap<>(stored);
     if (value == null) {
-      next.remove(setting.name());
+      next.remove(name);
     } else {
-      next.put(setting.name(), new AttributeValue.M(setting.encoder().apply(value)));
+      next.put(name, value);
     }
     return new TableSettings(next);
   }

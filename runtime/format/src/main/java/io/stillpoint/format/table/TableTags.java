@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 public record TableTags(Map<String, String> values) {
   /** Absent if the table has no tags. */
   public static final TableSetting<TableTags> SETTING =
-      new TableSetting<>("tags", TableTags::encode, TableTags::decode);
+      new TableSetting<>(TableAttribute.TAGS, TableTags::encode, TableTags::decode);
 
   /** No tags. */
   public static final TableTags NONE = new TableTags(Map.of());

@@ -12,7 +12,7 @@ import java.util.Map;
  */
 public record TimeToLive(String attribute, int space, boolean backfilling) {
   public static final TableSetting<TimeToLive> SETTING =
-      new TableSetting<>("ttl", TimeToLive::encode, TimeToLive::decode);
+      new TableSetting<>(TableAttribute.TIME_TO_LIVE, TimeToLive::encode, TimeToLive::decode);
 
   /** Returns the setting that applies once the backfill is complete. */
   public TimeToLive backfilled() {

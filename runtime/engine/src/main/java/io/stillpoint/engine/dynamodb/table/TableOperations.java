@@ -149,19 +149,11 @@ public final class TableOperations {
   public Bytes createTable(CreateTable request, CallContext context) {
     String name = request.table().name();
     String instance = place(name, null, context.deadline());
-    TableDefinition definition =
-        withStreamAndTags(define(context.account(), request, transitionDueAt(instance)), request);
+    TableDefinition definition = define(context.account(), request, transitionDueAt(instance));
 
     lifecycle.create(definition, instance, context.deadline());
     TableInfo created = new TableInfo(definition, TableStatus.CREATING, 0, instance);
     return description("TableDescription", awaitIfInstant(created), NO_ITEMS);
-  }
-
-  /** Adds the settings of a request that {@link #define} leaves out. */
-  public TableDefinition withStreamAndTags(TableDefinition table, CreateTable request) {
-    return TagOperations.withTags(
-        StreamRules.create(table, request.stream(), settings.current().streamShards()),
-        request.tags());
   }
 
   /** Applies a change to a table that is not created yet, and so needs no backfill for TTL. */
@@ -228,7 +220,10 @@ public final class TableOperations {
             space,
             due);
     VectorRules.check(definition);
-    return EncryptionRules.apply(definition, request.encryption(), settings.current())
+    definition = EncryptionRules.apply(definition, request.encryption(), settings.current());
+    definition =
+        StreamRules.create(definition, request.stream(), settings.current().streamShards());
+    return TagOperations.withTags(definition, request.tags())
         .with(TableHistory.CLASS_REQUESTED, request.tableClass() == null ? null : true);
   }
 
