@@ -259,6 +259,12 @@
       </dependency>
       <dependency>
         <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-backup</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
         <artifactId>stillpoint-migration</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -338,7 +338,12 @@ class BackupJobTest extends BackupFixture {
     server.close();
     server =
         new BackupServer(
-            folder, backend, Duration.ofMillis(300), new TestClock(), BackupServer.SETTINGS);
+            folder,
+            backend,
+            Duration.ofMillis(300),
+            new TestClock(),
+            BackupServer.SETTINGS,
+            TestEngine.SETTINGS);
     pauseAt(pause);
   }
 

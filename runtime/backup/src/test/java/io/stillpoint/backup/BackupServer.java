@@ -101,7 +101,7 @@ final class BackupServer implements AutoCloseable {
   private final EngineService requests;
 
   BackupServer(Path folder, TestBackend backend) {
-    this(folder, backend, LEASE, new TestClock(), SETTINGS);
+    this(folder, backend, LEASE, new TestClock(), SETTINGS, TestEngine.SETTINGS);
   }
 
   /** The server may resume a job at once, so it needs its time and settings from the start. */
@@ -110,10 +110,11 @@ final class BackupServer implements AutoCloseable {
       TestBackend backend,
       Duration lease,
       TestClock clock,
-      Map<String, String> storeSettings) {
+      Map<String, String> storeSettings,
+      EngineSettings engineSettings) {
     this.folder = folder;
     this.backend = backend;
-    engine = TestEngine.startingAt(clock, backend);
+    engine = TestEngine.startingAt(clock, backend, engineSettings);
     directory = engine.deployment.get(SnapshotDirectory.class);
     directory.addSnapshots(backend.snapshots(), TestEngine.properties("local"));
     source = engine.deployment.get(SnapshotSource.class);

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.stillpoint.backup.admin.DisasterRecovery.Plan;
 import io.stillpoint.backup.admin.DisasterRecovery.Request;
 import io.stillpoint.engine.access.Grant;
+import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.request.Role;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.format.table.TableDefinition;
@@ -31,6 +33,7 @@ abstract class DeploymentsFixture {
   @TempDir Path folder;
   private final Map<BackupServer, TestBackend> running = new HashMap<>();
   final Map<String, String> settings = new HashMap<>();
+  EngineSettings engineSettings = TestEngine.SETTINGS;
 
   /**
    * How far the last lost server's clock had skipped ahead. Later servers start there, or an old
@@ -56,7 +59,8 @@ abstract class DeploymentsFixture {
     TestClock clock = new TestClock();
     clock.advance(skipped);
     BackupServer server =
-        new BackupServer(folder.resolve(name), backend, BackupServer.LEASE, clock, ownSettings);
+        new BackupServer(
+            folder.resolve(name), backend, BackupServer.LEASE, clock, ownSettings, engineSettings);
     running.put(server, backend);
     return server;
   }

@@ -42,7 +42,7 @@ public final class TestEngine implements AutoCloseable {
   public static final Duration TAKEOVER_DELAY = IntentTakeoverPolicy.DEFAULT_DELAY;
 
   /** Tables whose name begins with Far are on the instance 'far'. */
-  private static final EngineSettings SETTINGS = EngineSettings.of(Map.of("place.Far*", "far"));
+  public static final EngineSettings SETTINGS = EngineSettings.of(Map.of("place.Far*", "far"));
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -65,7 +65,7 @@ public final class TestEngine implements AutoCloseable {
 
   /** Creates an engine with the given job lease. */
   public TestEngine(Consumer<TableLifecycle.Step> onStep, Duration lease) {
-    this(new TestClock(), onStep, lease, IntentTakeoverPolicy.DEFAULT_DELAY, false);
+    this(new TestClock(), onStep, lease, IntentTakeoverPolicy.DEFAULT_DELAY, false, SETTINGS);
   }
 
   private TestEngine(
@@ -73,7 +73,8 @@ public final class TestEngine implements AutoCloseable {
       Consumer<TableLifecycle.Step> onStep,
       Duration lease,
       Duration takeoverDelay,
-      boolean shared) {
+      boolean shared,
+      EngineSettings engineSettings) {
     this.clock = clock;
     this.shared = shared;
     backends = new TestDirectory(false, clock);
@@ -84,7 +85,7 @@ public final class TestEngine implements AutoCloseable {
     deployment.create(TableLifecycle.class, StepListeners.of(onStep), takeoverDelay);
     deployment.create(BackfillJobs.class, lease);
     control = deployment.startBackgroundWork();
-    deployment.put(SettingsSource.class, new SettingsSource(SETTINGS));
+    deployment.put(SettingsSource.class, new SettingsSource(engineSettings));
     operations = deployment.get(TableOperations.class);
     host = deployment.get(FeatureHost.class);
   }
@@ -96,8 +97,13 @@ public final class TestEngine implements AutoCloseable {
 
   /** Starts an engine at the time that the given clock shows. */
   public static TestEngine startingAt(TestClock clock, TestBackend backend) {
+    return startingAt(clock, backend, SETTINGS);
+  }
+
+  public static TestEngine startingAt(
+      TestClock clock, TestBackend backend, EngineSettings settings) {
     TestEngine engine =
-        new TestEngine(clock, step -> {}, BackfillJobs.LEASE, TAKEOVER_DELAY, false);
+        new TestEngine(clock, step -> {}, BackfillJobs.LEASE, TAKEOVER_DELAY, false, settings);
     engine.serve(backend.storage(), backend.coordination());
     return engine;
   }
@@ -124,7 +130,7 @@ public final class TestEngine implements AutoCloseable {
       Consumer<TableLifecycle.Step> onStep,
       Duration takeoverDelay) {
     TestEngine engine =
-        new TestEngine(new TestClock(), onStep, BackfillJobs.LEASE, takeoverDelay, true);
+        new TestEngine(new TestClock(), onStep, BackfillJobs.LEASE, takeoverDelay, true, SETTINGS);
     engine.serve(storage, coordination);
     return engine;
   }

@@ -1,0 +1,25 @@
+package io.stillpoint.backup.seed;
+
+import io.stillpoint.backup.BackupService;
+import io.stillpoint.engine.admin.Jobs;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** Loads seeds without OSGi. */
+public final class TestSeeds {
+  private final SeedLoader loader;
+
+  public TestSeeds(TestEngine engine, BackupService service, Jobs jobs) {
+    loader = new SeedLoader(engine.host, engine.operations, service, jobs, Map.of());
+  }
+
+  public void loadAsJob(Path seed) {
+    loader.read(List.of(seed)).tables().forEach(table -> loader.loadAsJob(table, "local"));
+  }
+
+  public void loadDirectly(Path seed) {
+    loader.read(List.of(seed)).tables().forEach(loader::loadDirectly);
+  }
+}
