@@ -37,10 +37,8 @@ module io.stillpoint.engine {
       io.stillpoint.triggers;
   exports io.stillpoint.engine.dynamodb to
       io.stillpoint.backup,
+      io.stillpoint.migration,
       io.stillpoint.triggers;
-  exports io.stillpoint.engine.dynamodb.table to
-      io.stillpoint.backup,
-      io.stillpoint.migration;
   exports io.stillpoint.engine.feature to
       io.stillpoint.backup,
       io.stillpoint.migration,

@@ -5,14 +5,18 @@ import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
+import static com.tngtech.archunit.core.domain.properties.CanBeAnnotated.Predicates.annotatedWith;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -23,8 +27,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -52,49 +61,27 @@ class ArchitectureTest {
           "audit",
           "feature",
           "dynamodb",
-          "access",
           "table",
           "snapshot",
           "changelog",
           "job",
           "item",
           "catalog",
+          "access",
           "deployment",
-          "backend",
           "codec",
+          "backend",
+          "time",
           "admin",
           "request",
-          "policy",
-          "time");
+          "policy");
 
   /** The engine and the features that run inside it. */
   private static final String[] ENGINE_AND_FEATURES =
       packages(PROJECT, "engine backup migration triggers");
 
-  /**
-   * What the features may use of the engine: packages with their subpackages, and classes with
-   * their nested ones. Extend {@code FeatureHost} rather than this list.
-   */
-  private static final List<String> OPEN_TO_FEATURES =
-      List.of(
-          // Plugging in: API operations, the operator's services, stored records and time.
-          "feature admin request codec time dynamodb.Operation dynamodb.Call dynamodb.LocalClient",
-          "dynamodb.Access dynamodb.FeatureErrors backend.OptionalBundle access.KeyRecovery",
-          // Tables.
-          "catalog.LocatedTable catalog.TableRegistration catalog.TableInfo catalog.TableHandle",
-          "catalog.CallContext catalog.TableErrors catalog.UpdateRule dynamodb.table.TableOperations",
-          "backend.settings.Placement",
-          // Bulk data, and the rules for items and derived entries.
-          "job.transfer snapshot item.write.WriteContributors catalog.index.ExpiryIndex",
-          "item.write.ItemAction item.write.PutAction item.write.Precondition",
-          // Jobs and their records.
-          "job backend.JobBudget backend.Throttle",
-          "deployment.Metadata deployment.RecordSigner deployment.SensitiveRecord",
-          "deployment.MetadataCollection deployment.Rows deployment.signed deployment.LocalState",
-          // The change log.
-          "changelog deployment.KnownTimelines",
-          // Who may write outside the home.
-          "deployment.ownership deployment.OwnershipGuard");
+  /** A row of the table in docs/internals/features.md. The groups are its types and packages. */
+  private static final Pattern FEATURE_ROW = Pattern.compile("\\| [^|]+ \\| (`.+) \\| (.+) \\|");
 
   private static JavaClasses main;
 
@@ -164,7 +151,7 @@ class ArchitectureTest {
         .filter(
             access ->
                 method.equals(access.getTargetOwner().getSimpleName() + "." + access.getName()))
-        .map(access -> access.getOriginOwner().getName().replaceAll(".*\\.|\\$.*", ""))
+        .map(access -> topLevelName(access.getOriginOwner()))
         .distinct()
         .sorted()
         .toList();
@@ -269,14 +256,62 @@ class ArchitectureTest {
   }
 
   @Test
-  void featuresUseOnlyTheOpenPartOfTheEngine() {
-    String open =
-        ENGINE + "(" + String.join(" ", OPEN_TO_FEATURES).replace(' ', '|') + ")([.$].*)?";
-    noClasses()
+  void featuresUseExactlyTheirInterface() throws IOException {
+    Map<String, String> openTo = readFeatureInterface();
+    Set<String> unused = new TreeSet<>(openTo.keySet());
+    Set<String> closed = new TreeSet<>();
+    DescribedPredicate<JavaClass> internal =
+        resideInAPackage(ENGINE + ".")
+            .and(resideOutsideOfPackages(packages(ENGINE, "admin request policy")));
+    for (JavaClass user :
+        main.that(resideInAnyPackage(packages(PROJECT, "backup migration triggers")))) {
+      for (Dependency use : user.getDirectDependenciesFromSelf()) {
+        JavaClass target = use.getTargetClass().getBaseComponentType();
+        if (internal.test(target)) {
+          String type = topLevelName(target);
+          unused.remove(type);
+          if (!user.getPackageName().matches(PROJECT + "(" + openTo.getOrDefault(type, "") + ")")) {
+            closed.add(topLevelName(user) + " uses " + type);
+          }
+        }
+      }
+    }
+    assertEquals(Set.of(), closed, "docs/internals/features.md does not allow this");
+    assertEquals(Set.of(), unused, "Remove these types from docs/internals/features.md");
+  }
+
+  /** Returns a regular expression for the packages that may use each type. */
+  private static Map<String, String> readFeatureInterface() throws IOException {
+    Map<String, String> openTo = new HashMap<>();
+    Path page = Path.of(System.getProperty("stillpoint.root"), "docs/internals/features.md");
+    for (MatchResult row : FEATURE_ROW.matcher(Files.readString(page)).results().toList()) {
+      String packages = row.group(2).replace("All", ".*").replace("`", "").replace(", ", "|");
+      for (String type : row.group(1).replace("`", "").split(", ")) {
+        openTo.put(type, packages);
+      }
+    }
+    return openTo;
+  }
+
+  private static String topLevelName(JavaClass type) {
+    return type.getName().replaceAll(".*\\.|\\$.*", "");
+  }
+
+  /** A class receives the components that it uses. Only the features get some from their host. */
+  @Test
+  void componentsHandOutNoOtherComponents() {
+    DescribedPredicate<JavaClass> component =
+        resideInAPackage(ENGINE + ".")
+            .and(annotatedWith("org.osgi.service.component.annotations.Component"));
+    noMethods()
         .that()
-        .resideInAnyPackage(packages(PROJECT, "backup migration triggers"))
+        .areDeclaredInClassesThat(component.and(not(simpleName("FeatureHost"))))
+        .and()
+        .arePublic()
+        .and()
+        .areNotStatic()
         .should()
-        .dependOnClassesThat(resideInAPackage(ENGINE + ".").and(not(nameMatching(open))))
+        .haveRawReturnType(component)
         .check(main);
   }
 

@@ -5,7 +5,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.RecordSigner;
-import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.TableDefinition;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  */
 record MigrationContext(
     FeatureHost host,
-    TableOperations operations,
+    TableApi operations,
     DynamoDbTransport transport,
     RecordSigner signer,
     Executor polls) {

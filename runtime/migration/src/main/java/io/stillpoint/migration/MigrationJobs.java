@@ -13,7 +13,7 @@ import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.RecordSigner;
 import io.stillpoint.engine.deployment.SensitiveRecord;
-import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobDescription;
 import io.stillpoint.engine.job.JobHandler;
@@ -86,7 +86,7 @@ final class MigrationJobs implements JobKind, AutoCloseable {
   /** Starts claiming jobs. Does not block. */
   MigrationJobs(
       FeatureHost host,
-      TableOperations operations,
+      TableApi operations,
       DynamoDbTransport transport,
       RecordSigner signer,
       JobMonitor monitor,

@@ -11,7 +11,7 @@ import io.stillpoint.engine.backend.OptionalBundle;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.deployment.RecordSigner;
 import io.stillpoint.engine.deployment.SensitiveRecord;
-import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobReport;
@@ -62,7 +62,7 @@ public final class MigrationService implements Migrations, AutoCloseable {
   public MigrationService(
       BundleContext bundle,
       @Reference FeatureHost host,
-      @Reference TableOperations operations,
+      @Reference TableApi operations,
       @Reference RecordSigner signer,
       @Reference JobMonitor monitor) {
     this(

@@ -6,7 +6,7 @@ import static io.stillpoint.migration.SourceTable.number;
 import static io.stillpoint.migration.SourceTable.text;
 
 import io.stillpoint.backup.request.TableSchema;
-import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
@@ -54,8 +54,7 @@ final class SourceSettings {
   private final Set<String> failed = new HashSet<>();
 
   /** Reads the source. Throws {@code ServiceException} if Stillpoint cannot create such a table. */
-  SourceSettings(
-      SourceTable source, TableOperations tables, String account, String name, Instant now) {
+  SourceSettings(SourceTable source, TableApi tables, String account, String name, Instant now) {
     this.source = source;
     description = source.describe();
     Map<String, Json> members = supportedMembers();
@@ -81,7 +80,7 @@ final class SourceSettings {
 
   /** Turns the members of a description into a definition, by the rules of CreateTable. */
   private static TableDefinition define(
-      TableOperations tables, Map<String, Json> members, String account, String name, Instant now) {
+      TableApi tables, Map<String, Json> members, String account, String name, Instant now) {
     // A restore does the same with a backup's description, so its request class does the work.
     RestoreTarget target =
         RestoreTarget.from(new Json.Obj(Map.of("TargetTableName", new Json.Str(name))));

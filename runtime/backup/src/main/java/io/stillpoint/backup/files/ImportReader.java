@@ -3,9 +3,7 @@ package io.stillpoint.backup.files;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.ReadableStore;
-import io.stillpoint.engine.item.write.ItemAction;
-import io.stillpoint.engine.item.write.Precondition;
-import io.stillpoint.engine.item.write.PutAction;
+import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.model.FileFormat;
 import io.stillpoint.protocol.model.ImportFormat;
@@ -177,7 +175,7 @@ public final class ImportReader implements ItemSource {
 
       @Override
       void validate(StoredItem item) {
-        new PutAction(item, Precondition.NONE).validate(table, ItemAction.Context.SINGLE);
+        TableData.validate(table, item);
       }
 
       @Override

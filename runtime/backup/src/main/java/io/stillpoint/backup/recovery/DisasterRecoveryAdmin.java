@@ -15,7 +15,7 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.deployment.signed.RecordEvidence;
-import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.protocol.json.Json;
@@ -43,7 +43,7 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
 
   private final BackupService service;
   private final BackupOperations operations;
-  private final TableOperations tables;
+  private final TableApi tables;
   private final FeatureHost host;
   private final KeyRecovery keys;
   private final SavedDeclarations declarations;
@@ -52,7 +52,7 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
   public DisasterRecoveryAdmin(
       @Reference BackupService service,
       @Reference BackupOperations operations,
-      @Reference TableOperations tables,
+      @Reference TableApi tables,
       @Reference FeatureHost host,
       @Reference KeyRecovery keys,
       @Reference RecordEvidence evidence) {

@@ -17,7 +17,7 @@ import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableInfo;
-import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.RestoreSummary;
@@ -51,7 +51,7 @@ final class TableRecovery {
   record Context(
       BackupService service,
       BackupOperations operations,
-      TableOperations tables,
+      TableApi tables,
       SourceSelector selector,
       DisasterRecovery.Request request,
       List<Declaration> pending) {}

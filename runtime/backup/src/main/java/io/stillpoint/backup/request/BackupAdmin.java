@@ -22,7 +22,7 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.catalog.CallContext;
-import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.engine.job.JobHandler.Work;
 import io.stillpoint.engine.job.LocalJob;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -59,13 +59,13 @@ public final class BackupAdmin implements Backups {
 
   private final BackupService service;
   private final BackupOperations operations;
-  private final TableOperations tables;
+  private final TableApi tables;
 
   @Activate
   public BackupAdmin(
       @Reference BackupService service,
       @Reference BackupOperations operations,
-      @Reference TableOperations tables) {
+      @Reference TableApi tables) {
     this.service = service;
     this.operations = operations;
     this.tables = tables;

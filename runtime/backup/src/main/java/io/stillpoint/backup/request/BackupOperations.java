@@ -17,7 +17,7 @@ import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
-import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.format.table.IndexDefinition;
@@ -59,12 +59,12 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = BackupOperations.class)
 public final class BackupOperations {
   private final BackupService service;
-  private final TableOperations tables;
+  private final TableApi tables;
   private final TransferOperations transfers;
   private final ContinuousBackupOperations continuous;
 
   @Activate
-  public BackupOperations(@Reference BackupService service, @Reference TableOperations tables) {
+  public BackupOperations(@Reference BackupService service, @Reference TableApi tables) {
     this.service = service;
     this.tables = tables;
     continuous = new ContinuousBackupOperations(service, tables);

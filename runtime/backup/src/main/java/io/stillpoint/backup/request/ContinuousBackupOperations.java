@@ -15,7 +15,7 @@ import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.FeatureErrors;
 import io.stillpoint.engine.dynamodb.Operation;
-import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
@@ -54,9 +54,9 @@ final class ContinuousBackupOperations {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
   private final BackupService service;
-  private final TableOperations tables;
+  private final TableApi tables;
 
-  ContinuousBackupOperations(BackupService service, TableOperations tables) {
+  ContinuousBackupOperations(BackupService service, TableApi tables) {
     this.service = service;
     this.tables = tables;
     tables.defineUpdate(

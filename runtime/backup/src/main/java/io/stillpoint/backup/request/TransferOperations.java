@@ -13,7 +13,7 @@ import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
-import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.JobReport.Outcome;
 import io.stillpoint.engine.request.Caller;
@@ -57,12 +57,12 @@ final class TransferOperations {
   private static final int NEXT_TOKEN_LENGTH = 112;
 
   private final BackupService service;
-  private final TableOperations tables;
+  private final TableApi tables;
   private final ContinuousBackupOperations continuous;
   private final Set<String> tokensInFlight = ConcurrentHashMap.newKeySet();
 
   TransferOperations(
-      BackupService service, TableOperations tables, ContinuousBackupOperations continuous) {
+      BackupService service, TableApi tables, ContinuousBackupOperations continuous) {
     this.continuous = continuous;
     this.service = service;
     this.tables = tables;

@@ -14,7 +14,7 @@ import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableErrors;
-import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.engine.feature.DevelopmentInstance;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.Range;
@@ -37,7 +37,7 @@ import java.util.Map;
  */
 record SeedLoader(
     FeatureHost host,
-    TableOperations tables,
+    TableApi tables,
     BackupService service,
     Jobs jobs,
     Map<String, String> parameters) {

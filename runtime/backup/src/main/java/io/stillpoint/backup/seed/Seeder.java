@@ -19,7 +19,7 @@ import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
-import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.engine.feature.DevelopmentInstance;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.feature.ResetListener;
@@ -66,7 +66,7 @@ public final class Seeder implements Seeds {
   private final BundleContext context;
   private final FeatureHost host;
   private final DevelopmentInstance development;
-  private final TableOperations tables;
+  private final TableApi tables;
   private final BackupService service;
   private final Jobs jobs;
   private final SeedLoader loader;
@@ -82,7 +82,7 @@ public final class Seeder implements Seeds {
       BundleContext context,
       @Reference FeatureHost host,
       @Reference DevelopmentInstance development,
-      @Reference TableOperations tables,
+      @Reference TableApi tables,
       @Reference BackupService service,
       @Reference Jobs jobs,
       @Reference BackupOperations unused) {

@@ -56,9 +56,8 @@ import org.osgi.service.component.annotations.Reference;
  * jobs, and the change log. It spares features the engine's directories of backends and tables.
  *
  * <p>It is not a complete facade. Features see which instance has a table, and choose one for a new
- * table. They also use other services directly, such as {@code TableOperations}, {@code
- * SnapshotSource}, {@code JobMonitor} and the signers. {@code ArchitectureTest} lists all that they
- * may use.
+ * table. They also use other services directly, such as {@code TableApi}, {@code SnapshotSource},
+ * {@code JobMonitor} and the signers. docs/internals/features.md lists all that they may use.
  *
  * <p>Methods about tables block until their deadline, or {@link TableData#defaultDeadline} if they
  * take none. They throw {@code ServiceException} or {@code StorageException}. Thread-safe.

@@ -22,6 +22,7 @@ import io.stillpoint.engine.catalog.UpdateRule;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.dynamodb.Access;
+import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.engine.dynamodb.authorization.DefinitionFinder;
 import io.stillpoint.engine.dynamodb.authorization.Listings;
 import io.stillpoint.engine.dynamodb.stream.StreamOperations;
@@ -75,8 +76,8 @@ import org.osgi.service.component.annotations.Reference;
  * <p>Each operation blocks and returns the JSON response body. Failures are reported as {@code
  * ServiceException} or as the backend's {@code StorageException}. Thread-safe.
  */
-@Component(service = TableOperations.class)
-public final class TableOperations {
+@Component(service = {TableOperations.class, TableApi.class})
+public final class TableOperations implements TableApi {
   public static final Access LIST_TABLES = Access.listing("ListTables", null, "");
 
   private static final Duration PENDING_POLL = Duration.ofMillis(100);
@@ -140,7 +141,7 @@ public final class TableOperations {
         (table, json) -> TagOperations.apply(table, TagChange.fromUntagResource(json), now()));
   }
 
-  /** Sets the rule that {@link #alter} applies to the requests of an API operation. */
+  @Override
   public void defineUpdate(String operation, UpdateRule rule) {
     lifecycle.defineUpdate(operation, rule);
   }
@@ -156,7 +157,7 @@ public final class TableOperations {
     return description("TableDescription", awaitIfInstant(created), NO_ITEMS);
   }
 
-  /** Applies a change to a table that is not created yet, and so needs no backfill for TTL. */
+  @Override
   public TableDefinition applyToNew(TableDefinition table, TableChange change) {
     TableDefinition next = lifecycle.plan(new TableInfo(table, TableStatus.ACTIVE, 0, ""), change);
     return next.setting(TimeToLive.SETTING)
@@ -166,10 +167,7 @@ public final class TableOperations {
         .orElse(next);
   }
 
-  /**
-   * Returns the validated instance for a new table: the requested one or, if that is null, the
-   * configured one.
-   */
+  @Override
   public String place(String table, @Nullable String requested, Deadline deadline) {
     String instance = requested == null ? settings.current().instanceFor(table) : requested;
     String remedy =
@@ -180,10 +178,7 @@ public final class TableOperations {
     return instance;
   }
 
-  /**
-   * Returns the TableDescription of a definition, with its whole schema and latest values but
-   * without sizes.
-   */
+  @Override
   public Json.Obj describe(TableDefinition table) {
     TableStatus status =
         table.status() == TableStatus.CREATING ? table.status() : TableStatus.ACTIVE;
@@ -192,11 +187,7 @@ public final class TableOperations {
         .object();
   }
 
-  /**
-   * Defines a new table with the status CREATING.
-   *
-   * @param due when it becomes ACTIVE; null if a restore or import will activate it
-   */
+  @Override
   public TableDefinition define(String account, CreateTable request, @Nullable Instant due) {
     List<IndexDefinition> indexes = new ArrayList<>();
     int space = Spaces.FIRST_INDEX;
@@ -324,11 +315,7 @@ public final class TableOperations {
     return settings.current().instantTables() ? new TransitionWaiter(finder).await(table) : table;
   }
 
-  /**
-   * Changes a table's definition atomically, as specified by {@link TableLifecycle#update}.
-   *
-   * @throws ServiceException RESOURCE_NOT_FOUND if the table does not exist
-   */
+  @Override
   public TableInfo alter(TableChange change, CallContext context) {
     // After a concurrent change, validate the request against the new definition.
     return Retry.on(StaleRevisionException.class)
@@ -416,16 +403,12 @@ public final class TableOperations {
     }
   }
 
-  /**
-   * Finds a table in any status, as an accepted operation will leave it.
-   *
-   * @throws ServiceException RESOURCE_NOT_FOUND if it does not exist
-   */
+  @Override
   public TableInfo find(TableRef ref, CallContext context) {
     return findIfPresent(ref, context).orElseThrow(() -> TableDirectory.notFound(ref.name()));
   }
 
-  /** Like {@link #find}, but returns empty if the table does not exist. */
+  @Override
   public Optional<TableInfo> findIfPresent(TableRef ref, CallContext context) {
     return finder.findWithPending(ref, context);
   }
@@ -440,7 +423,7 @@ public final class TableOperations {
     return table.map(TableInfo::definition);
   }
 
-  /** See {@link Listings#visibleTo}. */
+  @Override
   public Predicate<String> visibleTo(Caller caller, Access listing) {
     return listings.visibleTo(caller, listing);
   }

@@ -30,9 +30,14 @@ import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.item.write.Commits;
+import io.stillpoint.engine.item.write.ItemAction;
 import io.stillpoint.engine.item.write.MaintenanceWrites;
+import io.stillpoint.engine.item.write.Precondition;
+import io.stillpoint.engine.item.write.PutAction;
 import io.stillpoint.engine.item.write.WriteContributors;
+import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.memory.MemoryBudget;
+import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.support.concurrent.BatchSizer;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
@@ -81,6 +86,15 @@ public record TableData(BackendDirectory backends, JobBudget budget, LocatedTabl
   /** Returns the deadline for one backend or metadata store call. */
   public static Deadline defaultDeadline() {
     return Deadline.after(TIMEOUT);
+  }
+
+  /**
+   * Checks an item as PutItem would, before it is loaded past the write path.
+   *
+   * @throws io.stillpoint.protocol.error.ServiceException VALIDATION if the table cannot hold it
+   */
+  public static void validate(TableDefinition table, StoredItem item) {
+    new PutAction(item, Precondition.NONE).validate(table, ItemAction.Context.SINGLE);
   }
 
   /** Returns this copy's sizer for one kind of work. See {@link JobBudget#batchSizer}. */
