@@ -2,9 +2,9 @@
  * All that other bundles see of the engine and its features: service interfaces, and the values
  * that they take and return.
  *
- * <p>The HTTP endpoint uses the package {@code request}. The console and the plugin manager use
- * the {@code admin} packages. They compile against this module alone, so they cannot depend on how
- * the engine works.
+ * <p>The HTTP endpoint uses the package {@code request}. The console and the plugin manager use the
+ * {@code admin} packages. They compile against this module alone, so they cannot depend on how the
+ * engine works.
  */
 @org.jspecify.annotations.NullMarked
 module io.stillpoint.engine.api {
