@@ -27,18 +27,19 @@ import java.util.function.Supplier;
 
 /** Wires one server's components, and names those of the deployment and catalog layers. */
 public final class TestDeployment extends Components {
+  /** The control plane starts last and stops first, because it gives the others their work. */
   private static final List<Class<? extends AutoCloseable>> BACKGROUND =
       List.of(
-          ControlPlane.class,
-          TransitionScheduler.class,
-          TableLifecycle.class,
-          BackfillJobs.class,
-          TableSizes.class,
-          ExpiryService.class,
-          ChangeLogs.class,
-          TableWatcher.class,
+          TimelineMonitor.class,
           RestoreMonitor.class,
-          TimelineMonitor.class);
+          TableWatcher.class,
+          ChangeLogs.class,
+          ExpiryService.class,
+          TableSizes.class,
+          BackfillJobs.class,
+          TableLifecycle.class,
+          TransitionScheduler.class,
+          ControlPlane.class);
 
   public final LocalState state;
   public final KnownDatabases databases;
@@ -93,7 +94,9 @@ public final class TestDeployment extends Components {
 
   /** Stops the background work on tables, while requests are still served. */
   public void stopBackgroundWork() {
-    BACKGROUND.forEach(type -> close(get(type)));
+    for (int i = BACKGROUND.size() - 1; i >= 0; i--) {
+      close(get(BACKGROUND.get(i)));
+    }
   }
 
   /** Starts the request path, without authentication. */

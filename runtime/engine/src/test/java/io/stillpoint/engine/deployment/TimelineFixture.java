@@ -12,6 +12,7 @@ import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.timeline.History;
+import io.stillpoint.engine.job.JobAdmin;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
@@ -82,7 +83,7 @@ abstract class TimelineFixture {
 
       jobs = deployment.get(JobMonitor.class);
       deployment.startBackgroundWork();
-      recovery = deployment.get(InstanceFindings.class);
+      recovery = deployment.create(InstanceFindings.class, deployment.get(JobAdmin.class));
       TestBackend homeView = TestBackend.forwardingTo(() -> homeAt.database);
       Map<String, Object> homeProperties = properties(HOME, homeAt, UpdateMode.OVERLAPPING);
       backends.services().addCoordination(shared(homeView.coordination(), homeAt), homeProperties);

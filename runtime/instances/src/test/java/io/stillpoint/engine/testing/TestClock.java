@@ -1,28 +1,78 @@
 package io.stillpoint.engine.testing;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** A clock that runs like the real one, but can skip ahead. Tasks that become due then start. */
+/**
+ * A clock that runs like the real one, but can skip ahead. Tasks that become due then start.
+ *
+ * <p>The clock skips only between tasks. Otherwise a slow machine would see a task take hours, and
+ * schedule its next run a whole interval after the skip. So a skip first lets the due tasks finish,
+ * and holds back the others. It waits only once, for {@link #HELD_AFTER}, for a task that the test
+ * has paused.
+ */
 public final class TestClock extends EngineClock {
   private static final Duration STEP = Duration.ofMillis(50);
 
-  private final List<Timer> timers = new ArrayList<>();
+  private static final Duration HELD_AFTER = Duration.ofSeconds(1);
+
+  private final Set<Task> tasks = ConcurrentHashMap.newKeySet();
+
+  /** Whether a skip is waiting. Guarded by this, like the fields of the tasks. */
+  private boolean skipping;
+
   private volatile Duration skipped = Duration.ZERO;
   private volatile Duration wallClockError = Duration.ZERO;
 
-  /** The task is a {@link FutureTask}, so it runs once although it is scheduled repeatedly. */
-  private record Timer(
-      ScheduledExecutorService executor, FutureTask<?> task, Countdown due, Future<?> scheduled) {}
+  /** A {@link FutureTask}, so that it runs once although each skip schedules it again. */
+  private final class Task extends FutureTask<Void> {
+    private final ScheduledExecutorService executor;
+    private final Countdown due;
+    private Future<?> scheduled;
+    private Thread thread;
+
+    /** Whether a skip has seen this task due. Only the first such skip waits for it. */
+    private boolean awaited;
+
+    Task(ScheduledExecutorService executor, Runnable work, Duration delay) {
+      super(work, null);
+      this.executor = executor;
+      due = after(delay);
+    }
+
+    void schedule() {
+      scheduled = TestClock.super.schedule(executor, this, due.remaining());
+    }
+
+    @Override
+    public void run() {
+      synchronized (TestClock.this) {
+        waitWhile(() -> skipping && !awaited);
+        thread = Thread.currentThread();
+      }
+      super.run();
+    }
+
+    @Override
+    protected void done() {
+      synchronized (TestClock.this) {
+        tasks.remove(this);
+        TestClock.this.notifyAll();
+      }
+    }
+  }
 
   @Override
   public Instant instant() {
@@ -36,16 +86,16 @@ public final class TestClock extends EngineClock {
 
   @Override
   protected synchronized Future<?> schedule(
-      ScheduledExecutorService executor, Runnable task, Duration delay) {
-    FutureTask<?> once = new FutureTask<>(task, null);
-    timers.removeIf(timer -> timer.task().isDone());
-    timers.add(new Timer(executor, once, after(delay), super.schedule(executor, once, delay)));
-    return once;
+      ScheduledExecutorService executor, Runnable work, Duration delay) {
+    Task task = new Task(executor, work, delay);
+    task.schedule();
+    tasks.add(task);
+    return task;
   }
 
   /** Returns the number of tasks that are scheduled or running. */
-  public synchronized long pendingTasks() {
-    return timers.stream().filter(timer -> !timer.task().isDone()).count();
+  public long pendingTasks() {
+    return tasks.size();
   }
 
   /** Returns the sum of all advances. */
@@ -59,17 +109,45 @@ public final class TestClock extends EngineClock {
   }
 
   public synchronized void advance(Duration duration) {
+    List<Task> due =
+        tasks.stream()
+            .filter(task -> !task.awaited && (task.thread != null || task.due.hasPassed()))
+            .toList();
+    due.forEach(task -> task.awaited = true);
+    skipping = true;
+    waitWhile(
+        () ->
+            due.stream()
+                .anyMatch(
+                    task ->
+                        !task.isDone()
+                            && task.thread != Thread.currentThread()
+                            && !task.executor.isShutdown()));
+    skipping = false;
+    notifyAll();
+
     skipped = skipped.plus(duration);
-    timers.replaceAll(this::reschedule);
+    for (Task task : tasks) {
+      try {
+        if (task.thread == null) {
+          task.scheduled.cancel(false);
+          task.schedule();
+        }
+      } catch (RejectedExecutionException stopped) {
+        tasks.remove(task);
+      }
+    }
   }
 
-  private Timer reschedule(Timer timer) {
+  /** Releases this clock's lock while a condition holds, but for at most {@link #HELD_AFTER}. */
+  private void waitWhile(BooleanSupplier condition) {
+    Deadline deadline = Deadline.after(HELD_AFTER);
     try {
-      timer.scheduled().cancel(false);
-      Future<?> next = super.schedule(timer.executor(), timer.task(), timer.due().remaining());
-      return new Timer(timer.executor(), timer.task(), timer.due(), next);
-    } catch (RejectedExecutionException stopped) {
-      return timer;
+      while (condition.getAsBoolean() && deadline.remainingNanos() > 0) {
+        TimeUnit.NANOSECONDS.timedWait(this, deadline.remainingNanos());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -80,7 +158,7 @@ public final class TestClock extends EngineClock {
 
   /**
    * Advances in the given steps until a condition holds. Use this to wait for a task with a long
-   * interval: if it was running during an {@link #advance}, its whole interval still lies ahead.
+   * interval.
    */
   public void advanceUntil(String what, Duration step, BooleanSupplier condition) {
     Waits.await(

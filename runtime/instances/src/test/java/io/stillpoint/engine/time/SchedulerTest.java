@@ -36,6 +36,24 @@ class SchedulerTest {
     }
   }
 
+  /** A skip during the first run would leave the whole interval ahead. */
+  @Test
+  void testClockSkipsOnlyBetweenTasks() {
+    AtomicInteger runs = new AtomicInteger();
+    try (scheduler) {
+      scheduler.repeat(
+          () -> {
+            runs.incrementAndGet();
+            Wait.pause(Duration.ofMillis(50));
+          },
+          Duration.ZERO,
+          HOUR);
+      await("the task runs", () -> runs.get() == 1);
+      clock.advance(HOUR);
+      await("the task runs again", () -> runs.get() == 2);
+    }
+  }
+
   @Test
   void closeWaitsForRunningTask() {
     CompletableFuture<Void> release = new CompletableFuture<>();

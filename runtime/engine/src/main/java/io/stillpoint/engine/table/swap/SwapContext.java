@@ -48,10 +48,6 @@ public record SwapContext(
     return new SwapRecords(metadata);
   }
 
-  public TableLocator locator() {
-    return locator;
-  }
-
   public TableData data(LocatedTable copy) {
     return new TableData(backends, budget, copy);
   }
@@ -65,8 +61,7 @@ public record SwapContext(
 
   /** Replaces or, given null, removes a copy's swap state. See {@link TableLocator#alter}. */
   LocatedTable alter(LocatedTable copy, @Nullable TableSwap swap) {
-    LocatedTable altered =
-        locator().alter(copy, copy.definition().withSwap(swap), defaultDeadline());
+    LocatedTable altered = locator.alter(copy, copy.definition().withSwap(swap), defaultDeadline());
     tables.update(altered.stored(), altered.instance());
     return altered;
   }

@@ -113,7 +113,8 @@ public final class Server implements AutoCloseable {
             Map.of(),
             timeout,
             clock,
-            account -> requests,
+            account ->
+                account.equals(Caller.DEFAULT_ACCOUNT) ? requests : MemoryBudget.forRequests(),
             account -> responses);
     client = new Client(engine.handler());
   }

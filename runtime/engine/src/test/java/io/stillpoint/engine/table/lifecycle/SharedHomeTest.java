@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.engine.table.lifecycle.TestEngine.Killed;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.TestAddresses;
@@ -42,11 +43,6 @@ class SharedHomeTest {
   @AfterEach
   void closeBackend() {
     backend.close();
-  }
-
-  /** Simulates a crash. As an Error, it bypasses the engine's exception handlers. */
-  private static final class Killed extends Error {
-    private static final long serialVersionUID = 1L;
   }
 
   private TestEngine server(Consumer<TableLifecycle.Step> reached, Duration takeoverDelay) {

@@ -10,6 +10,7 @@ import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.table.lifecycle.TestEngine.Killed;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
@@ -40,11 +41,6 @@ class TableDeletionTest {
   @AfterEach
   void closeBackend() {
     backend.close();
-  }
-
-  /** Simulates a crash. As an Error, it bypasses the engine's exception handlers. */
-  private static final class Killed extends Error {
-    private static final long serialVersionUID = 1L;
   }
 
   /** Starts an engine with one table, and a hook that runs after an intent is recorded. */

@@ -10,6 +10,7 @@ import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.engine.table.lifecycle.TestEngine.Killed;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.engine.time.Scheduler;
@@ -46,11 +47,6 @@ class TableLifecycleTest {
   @AfterEach
   void closeBackend() {
     backend.close();
-  }
-
-  /** Simulates a crash. As an Error, it bypasses the engine's exception handlers. */
-  private static final class Killed extends Error {
-    private static final long serialVersionUID = 1L;
   }
 
   @ParameterizedTest

@@ -59,6 +59,11 @@ public final class TestEngine implements AutoCloseable {
   /** Whether instances are registered as shared with other servers. */
   private final boolean shared;
 
+  /** A step listener throws this to simulate a crash. */
+  static final class Killed extends Error {
+    private static final long serialVersionUID = 1L;
+  }
+
   public TestEngine(Consumer<TableLifecycle.Step> onStep) {
     this(onStep, BackfillJobs.LEASE);
   }
@@ -82,12 +87,25 @@ public final class TestEngine implements AutoCloseable {
     registry = deployment.registry;
     tables = deployment.get(TableDirectory.class);
     jobs = deployment.get(JobMonitor.class);
-    deployment.create(TableLifecycle.class, StepListeners.of(onStep), takeoverDelay);
+    deployment.create(
+        TableLifecycle.class,
+        StepListeners.<TableLifecycle.Step>of(step -> report(step, onStep)),
+        takeoverDelay);
     deployment.create(BackfillJobs.class, lease);
     control = deployment.startBackgroundWork();
     deployment.put(SettingsSource.class, new SettingsSource(engineSettings));
     operations = deployment.get(TableOperations.class);
     host = deployment.get(FeatureHost.class);
+  }
+
+  /** A killed engine must not resume its own operation before the test has closed it. */
+  private void report(TableLifecycle.Step step, Consumer<TableLifecycle.Step> onStep) {
+    try {
+      onStep.accept(step);
+    } catch (Killed killed) {
+      control.close();
+      throw killed;
+    }
   }
 
   /** Starts an engine with the backend as its home instance, and waits for admission. */
