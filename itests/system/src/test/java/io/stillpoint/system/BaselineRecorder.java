@@ -101,7 +101,7 @@ record BaselineRecorder(ServerProcess server, DynamoDbClient client) {
       }
       recorder.addDeclarations();
       recorder.addCredentials();
-      server.command("stop");
+      server.stopThroughScript();
       Files.writeString(data.resolve(DUMP), database.dump());
     }
     var tar = new ProcessBuilder("tar", "-czf", release.resolve(backend + ".tar.gz").toString());

@@ -53,7 +53,9 @@ public final class Main {
     return ShellClient.exec(
         server,
         Invocation.commandLine(
-            command.get(0).equals("exec") ? command.subList(1, command.size()) : command));
+            command.get(0).equals("exec") ? command.subList(1, command.size()) : command),
+        System.out,
+        System.err);
   }
 
   private static int run(Invocation invocation) throws LaunchException {
@@ -74,7 +76,10 @@ public final class Main {
       case SHELL -> ShellClient.interactive(new LocalServer(ServerFinder.dataFolder(invocation)));
       case EXEC ->
           ShellClient.exec(
-              new LocalServer(ServerFinder.dataFolder(invocation)), invocation.command());
+              new LocalServer(ServerFinder.dataFolder(invocation)),
+              invocation.command(),
+              System.out,
+              System.err);
     };
   }
 }

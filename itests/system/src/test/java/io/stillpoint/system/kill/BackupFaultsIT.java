@@ -104,9 +104,8 @@ class BackupFaultsIT {
           "the schedule has started a backup",
           () -> !sdk.listBackups().backupSummaries().isEmpty());
       String id = sdk.listBackups().backupSummaries().get(0).backupArn().replaceFirst(".*/", "");
-      for (int polls = 0; !server.command("snapshot:list").contains(id); polls++) {
-        assertTrue(polls < 100, "the backup holds a snapshot");
-      }
+      Workloads.await(
+          "the backup holds a snapshot", () -> server.command("snapshot:list").contains(id));
       sdk.deleteTable(r -> r.tableName("Music"));
       assertContains("Music", server.command("poller:status"));
       server.command("job:cancel", id);

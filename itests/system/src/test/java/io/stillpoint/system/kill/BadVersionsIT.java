@@ -4,8 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.system.Waits;
 import io.stillpoint.system.dynamics.BundleJar;
 import io.stillpoint.system.dynamics.DefectiveComponent;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -251,17 +251,16 @@ class BadVersionsIT {
     await(what, condition, Boolean::booleanValue);
   }
 
-  /** Polls slowly, because each attempt costs a process or a TLS handshake. */
   private static <T> T await(String what, Callable<T> source, Predicate<T> expected)
       throws Exception {
-    Deadline deadline = Deadline.after(Duration.ofMinutes(2));
-    T value = source.call();
-    while (!expected.test(value)) {
-      assertTrue(
-          !deadline.hasPassed() && Wait.pause(Duration.ofSeconds(1)),
-          "waited for " + what + ": " + value);
-      value = source.call();
-    }
-    return value;
+    AtomicReference<T> value = new AtomicReference<>();
+    Waits.until(
+        () -> what + ": " + value,
+        Duration.ofMinutes(2),
+        () -> {
+          value.set(source.call());
+          return expected.test(value.get());
+        });
+    return value.get();
   }
 }

@@ -107,7 +107,7 @@ class HomeConnectionIT {
       other.start();
 
       for (ServerProcess each : List.of(server, other)) {
-        String listed = each.command("exec", "instance:list; setting:list");
+        String listed = each.command("instance:list; setting:list");
         assertTrue(
             listed.matches(
                 "(?s).*next +postgres +etc/io.stillpoint.postgres-next.cfg +database.*home +etc/stillpoint.cfg +next.*"),

@@ -125,7 +125,7 @@ class HotFixIT {
   }
 
   private static String run(int server, String line) throws Exception {
-    return deployment.servers.get(server).command("exec", line);
+    return deployment.servers.get(server).command(line);
   }
 
   private static void awaitListed(int server, String regex) throws Exception {

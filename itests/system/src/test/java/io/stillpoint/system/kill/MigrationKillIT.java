@@ -233,7 +233,7 @@ class MigrationKillIT {
       }
       server.command(fromExport.toArray(String[]::new));
       assertTrue(server.command("migration:status", "signed", "--wait").contains("25 items"));
-      server.command("exec", "backup:create signed --name early; backup:restore early restored");
+      server.command("backup:create signed --name early; backup:restore early restored");
       assertTrue(server.shell("migration:abort", "restored").contains("is not being migrated"));
       assertTrue(
           server.shell("swap:start", "signed", "--to", "local").contains("is being migrated"));

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.support.config.DurableFiles;
+import io.stillpoint.system.Waits;
 import io.stillpoint.system.dynamics.BundleJar;
 import io.stillpoint.system.dynamics.DefectiveComponent;
 import java.io.IOException;
@@ -462,11 +462,6 @@ class RolloutIT {
 
   private static void awaitOutput(int server, String command, Predicate<String> expected)
       throws Exception {
-    Deadline deadline = Deadline.after(Duration.ofMinutes(2));
-    for (String output = deployment.local(server, command);
-        !expected.test(output);
-        output = deployment.local(server, command)) {
-      assertTrue(!deadline.hasPassed() && Wait.pause(Duration.ofMillis(500)), output);
-    }
+    Waits.forOutput(() -> deployment.local(server, command), expected);
   }
 }

@@ -1,18 +1,22 @@
 package io.stillpoint.system.kill;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.fixtures.postgres.Ports;
-import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.launcher.shell.GogoSyntax;
+import io.stillpoint.launcher.shell.LocalServer;
+import io.stillpoint.launcher.shell.ShellClient;
+import io.stillpoint.system.Waits;
 import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -116,7 +121,7 @@ public final class ServerProcess implements AutoCloseable {
     return new ServerProcess(data, freePort(), List.of(), environment);
   }
 
-  /** Chooses the build for later starts and commands. */
+  /** Chooses the build for later starts. */
   ServerProcess use(Build build) {
     root = build.root();
     // Caching starts a server of its own, which could outlive a temporary build.
@@ -250,13 +255,36 @@ public final class ServerProcess implements AutoCloseable {
     new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
   }
 
-  /** Runs a shell command and returns its exit status on the first line, followed by its output. */
-  public String shell(String... words) throws IOException, InterruptedException {
+  /**
+   * Runs a shell command and returns its exit status on the first line, followed by its output. As
+   * for {@code bin/stillpoint}, a single word is a whole command line.
+   */
+  public String shell(String... words) {
+    String line =
+        words.length == 1
+            ? words[0]
+            : Stream.of(words).map(GogoSyntax::quote).collect(Collectors.joining(" "));
+    return exec(new LocalServer(data), line);
+  }
+
+  /** Runs the launcher's client in this JVM, which saves starting one for each command. */
+  static String exec(LocalServer server, String line) {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    try {
+      int status = ShellClient.exec(server, line, output, output);
+      return status + "\n" + output.toString(StandardCharsets.UTF_8);
+    } catch (LaunchException e) {
+      return e.status().code() + "\n" + output.toString(StandardCharsets.UTF_8) + e.getMessage();
+    }
+  }
+
+  /** Stops the server with {@code bin/stillpoint stop}. */
+  public void stopThroughScript() throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(script());
-    command.addAll(List.of(words));
-    Process shell = builder(command).start();
-    String result = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    return shell.waitFor() + "\n" + result;
+    command.add("stop");
+    Process client = builder(command).start();
+    String result = new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, client.waitFor(), result);
   }
 
   /**
@@ -264,7 +292,7 @@ public final class ServerProcess implements AutoCloseable {
    *
    * @throws AssertionError if the command fails
    */
-  public String command(String... words) throws IOException, InterruptedException {
+  public String command(String... words) {
     String result = shell(words);
     assertTrue(
         result.startsWith("0\n"),
@@ -345,11 +373,7 @@ public final class ServerProcess implements AutoCloseable {
    * Repeats a command until its exit status and output contain a match, for two minutes at most.
    */
   void awaitOutput(String command, String regex) throws Exception {
-    Deadline deadline = Deadline.after(Duration.ofMinutes(2));
-    String output = shell(command);
-    while (!Pattern.compile(regex).matcher(output).find()) {
-      assertTrue(!deadline.hasPassed() && Wait.pause(Duration.ofMillis(500)), output);
-      output = shell(command);
-    }
+    Pattern pattern = Pattern.compile(regex);
+    Waits.forOutput(() -> shell(command), output -> pattern.matcher(output).find());
   }
 }

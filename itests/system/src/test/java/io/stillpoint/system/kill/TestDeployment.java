@@ -2,6 +2,7 @@ package io.stillpoint.system.kill;
 
 import com.sun.net.httpserver.HttpServer;
 import io.stillpoint.fixtures.postgres.TestServer;
+import io.stillpoint.launcher.shell.LocalServer;
 import io.stillpoint.system.AdminClient;
 import io.stillpoint.system.Pem;
 import io.stillpoint.system.PostgresServers;
@@ -172,23 +173,14 @@ final class TestDeployment implements AutoCloseable {
   }
 
   /**
-   * Runs a command through a server's admin listener. Returns the exit status on a line, and the
-   * output.
+   * Runs {@code bin/stillpoint} against a server's admin listener. Returns the exit status on a
+   * line, and the output.
    */
   String remote(int server, String token, String line) throws Exception {
-    return client(token, "--url", "https://localhost:" + adminPorts.get(server), line);
-  }
-
-  /** Like {@link #remote}, through the server's socket. */
-  String local(int server, String line) throws Exception {
-    return client("", "--data", data(server).toString(), "exec", line);
-  }
-
-  private String client(String token, String... arguments) throws Exception {
     ProcessBuilder builder =
         new ProcessBuilder(
             Path.of(System.getProperty("stillpoint.root"), "bin/stillpoint").toString());
-    builder.command().addAll(List.of(arguments));
+    builder.command().addAll(List.of("--url", "https://localhost:" + adminPorts.get(server), line));
     builder
         .environment()
         .putAll(
@@ -202,6 +194,11 @@ final class TestDeployment implements AutoCloseable {
     Process client = builder.directory(folder.toFile()).redirectErrorStream(true).start();
     String output = new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     return client.waitFor() + "\n" + output;
+  }
+
+  /** Like {@link #remote}, through the server's socket and without a process. */
+  String local(int server, String line) {
+    return ServerProcess.exec(new LocalServer(data(server), folder.toString()), line);
   }
 
   /** Returns whether a server passes the probe {@code live} or {@code ready}. */

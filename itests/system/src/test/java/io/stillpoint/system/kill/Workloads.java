@@ -2,6 +2,7 @@ package io.stillpoint.system.kill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stillpoint.system.Waits;
 import io.stillpoint.tck.history.History;
 import io.stillpoint.tck.history.Image;
 import io.stillpoint.tck.history.Key;
@@ -26,7 +27,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /** Workload helpers and settings shared by the fault tests. */
@@ -43,7 +43,6 @@ public final class Workloads {
   private static final long OPERATIONS = 10_000_000;
   private static final int BATCH = 25;
   private static final int THREADS = 8;
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private Workloads() {}
 
@@ -100,15 +99,7 @@ public final class Workloads {
   }
 
   static void await(String what, Duration timeout, Callable<Boolean> state) throws Exception {
-    long end = System.nanoTime() + timeout.toNanos();
-    for (long asked = System.nanoTime(); !state.call(); asked = System.nanoTime()) {
-      if (System.nanoTime() - end > 0) {
-        throw new AssertionError("waited " + timeout + " for: " + what);
-      }
-      // A condition that runs a command starts a JVM, and would otherwise occupy a processor.
-      long pause = Math.min(3 * (System.nanoTime() - asked), TimeUnit.SECONDS.toNanos(1));
-      LockSupport.parkNanos(Math.max(POLL_NANOS, pause));
-    }
+    Waits.until(() -> what, timeout, state);
   }
 
   /**

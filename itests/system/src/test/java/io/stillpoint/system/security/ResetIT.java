@@ -68,7 +68,7 @@ class ResetIT {
   @AfterAll
   static void stop() throws Exception {
     try (ServerProcess running = server) {
-      running.command("stop");
+      running.stopThroughScript();
     }
   }
 

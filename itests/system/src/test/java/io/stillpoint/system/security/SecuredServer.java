@@ -113,7 +113,7 @@ final class SecuredServer implements AutoCloseable {
         arguments.stream()
             .map(each -> "key:create --json --account=" + ACCOUNT + " " + each)
             .collect(Collectors.joining("; "));
-    for (String line : process.command("exec", commands).lines().toList()) {
+    for (String line : process.command(commands).lines().toList()) {
       addKey(line);
     }
     assertEquals("OK", request("ListTables", "{}").signed(keys.get("revoked")).outcome());

@@ -160,7 +160,7 @@ class SecurityIT {
     server.asOwner(
         "UpdateTable", "{'TableName':'absent','OnDemandThroughput':{'MaxReadRequestUnits':7}}");
     server.asOwner("PutItem", put);
-    server.process.command("exec", "scr:list");
+    server.process.command("scr:list");
     for (String fields :
         List.of(
             "source:api,user:owner,address:127.0.0.1,action:CreateTable,resource:public,result:done",
@@ -466,7 +466,6 @@ class SecurityIT {
     outputs.put(
         "shell",
         server.process.command(
-            "exec",
             "key:list; key:list --json; backend:list --json; instance:diag unreachable; instance:diag literal"));
     String admin =
         Pattern.compile("console +(http\\S+)")

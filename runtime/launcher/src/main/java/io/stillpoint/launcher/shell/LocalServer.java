@@ -10,13 +10,23 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** The server of a data folder on this machine. */
-public record LocalServer(Path data) implements ShellTarget {
+/**
+ * The server of a data folder on this machine.
+ *
+ * @param directory the folder against which the server resolves the paths in commands
+ */
+public record LocalServer(Path data, String directory) implements ShellTarget {
+  public LocalServer(Path data) {
+    this(data, System.getProperty("user.dir"));
+  }
+
   @Override
   public Session connect() throws LaunchException {
     SocketChannel channel = ServerConnection.connect(data);
     return new SocketSession(
-        channel, new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel))));
+        channel,
+        new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel))),
+        directory);
   }
 
   @Override
@@ -29,10 +39,11 @@ public record LocalServer(Path data) implements ShellTarget {
     return data.toString();
   }
 
-  private record SocketSession(SocketChannel channel, DataInputStream in) implements Session {
+  private record SocketSession(SocketChannel channel, DataInputStream in, String directory)
+      implements Session {
     @Override
     public int run(String line, ResponseReader responses) throws IOException {
-      String directory = System.getProperty("user.dir");
+
       // A line break in the name would begin a command.
       String header = directory.matches("\\P{Cntrl}*") ? "#directory " + directory + "\n" : "";
       byte[] text = (header + line).getBytes(StandardCharsets.UTF_8);

@@ -43,13 +43,14 @@ public final class ShellClient implements AutoCloseable {
   }
 
   /**
-   * Runs one command.
+   * Runs one command, and prints its output to the given streams.
    *
    * @return the command's exit status
    * @throws LaunchException if no server is running or the connection is lost
    */
-  public static int exec(ShellTarget server, String command) throws LaunchException {
-    try (ShellClient client = connect(server)) {
+  public static int exec(ShellTarget server, String command, OutputStream out, OutputStream err)
+      throws LaunchException {
+    try (ShellClient client = connect(server, out, err)) {
       return client.run(command);
     } catch (IOException e) {
       throw connectionLost(server, e);
