@@ -160,12 +160,7 @@ class ShellSessionIT {
          "KeySchema":[{"AttributeName":"Artist","KeyType":"HASH"}],
          "AttributeDefinitions":[{"AttributeName":"Artist","AttributeType":"S"}]}\
         """);
-    for (int tries = 0; tries < 1000; tries++) {
-      if (Requests.request(endpoint, "DescribeTable", "{\"TableName\":\"Music\"}")
-          .contains("\"TableStatus\":\"ACTIVE\"")) {
-        break;
-      }
-    }
+    stillpoint.awaitShown("d", "table:describe Music", "ACTIVE");
     for (int i = 0; i < ITEMS; i++) {
       Requests.request(
           endpoint,

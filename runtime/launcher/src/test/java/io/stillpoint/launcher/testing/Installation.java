@@ -2,9 +2,12 @@ package io.stillpoint.launcher.testing;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.support.concurrent.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -175,15 +178,16 @@ public final class Installation implements AutoCloseable {
   /** Repeats a command until its output contains a text, and returns that run. */
   public StillpointProcess awaitShown(String data, String command, String wanted)
       throws IOException, InterruptedException {
-    StillpointProcess shown = null;
-    for (int tries = 0; tries < 60; tries++) {
-      shown = start("exec", command, "--data", data);
+    Deadline deadline = Deadline.after(Duration.ofMinutes(1));
+    while (true) {
+      StillpointProcess shown = start("exec", command, "--data", data);
       int unused = shown.awaitExit();
       if (shown.transcript().contains(wanted)) {
         return shown;
+      } else if (deadline.hasPassed() || !Wait.pause(Duration.ofMillis(100))) {
+        throw new AssertionError("timed out waiting for '" + wanted + "'; " + shown.transcript());
       }
     }
-    throw new AssertionError("timed out waiting for '" + wanted + "'; " + shown.transcript());
   }
 
   /** Kills the remaining processes. */
