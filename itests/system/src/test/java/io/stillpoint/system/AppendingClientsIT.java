@@ -30,7 +30,6 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
  * Runs the jobs that scan a live table while many clients append ascending keys, as to a log. Such
  * a scan ends only if it overtakes the writers.
  */
-@Tag("slow")
 class AppendingClientsIT {
   private static final String TABLE = "log";
   private static final int WRITERS = 32;
@@ -76,6 +75,7 @@ class AppendingClientsIT {
 
   @Test
   @Tag("RT-5")
+  @Tag("slow")
   void swaps() throws Exception {
     admin.shell("swap:start", TABLE, "--to", "local");
     await("swap:status", "CUT_OVER");

@@ -13,7 +13,6 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /** Repeats the main cases of {@link ConfigurationIT} on the remaining backends. */
 @Tag("OPS-5")
-@Tag("slow")
 class MovedInstanceIT {
   @TempDir Path data;
 
@@ -28,6 +27,7 @@ class MovedInstanceIT {
   }
 
   @Test
+  @Tag("slow")
   void refusesAnotherKeyspace() throws Exception {
     String keyspace = CassandraTestServer.newKeyspace();
     try (FelixServer server = CassandraServers.start(data, keyspace)) {

@@ -18,6 +18,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,18 +31,37 @@ import software.amazon.awssdk.services.dynamodb.model.ProvisionedThroughputExcee
 import software.amazon.awssdk.services.dynamodb.model.ThrottlingException;
 
 /** Measures a table of 100 write units in real time, on one and two servers with PostgreSQL. */
-@Tag("slow")
 @Tag("OPS-15")
 class QuotaIT {
   private static final int THREADS = 8;
 
   @TempDir Path data;
 
-  @Test
-  void holdsTableToItsCapacity() throws Exception {
-    String database = TestServer.createDatabase();
-    Map<String, List<String>> files = new HashMap<>(PostgresServers.homeConfig(database));
+  private final String database = TestServer.createDatabase();
+  private final Map<String, List<String>> files =
+      new HashMap<>(PostgresServers.homeConfig(database));
+
+  @BeforeEach
+  void enforceCapacity() {
     files.put("stillpoint.cfg", List.of("home=pg", "enforceCapacity=true", "burstSeconds=30"));
+  }
+
+  @AfterEach
+  void dropDatabase() {
+    TestServer.dropDatabase(database);
+  }
+
+  @Test
+  void throttlesInBothBillingModes() throws Exception {
+    try (FelixServer server = FelixServer.start(data, "pg", files);
+        DynamoDbClient sdk = SdkClient.connect(server.endpoint(), Workloads.TIMEOUT, THREADS)) {
+      createAndExhaustTable(sdk);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void holdsTableToItsCapacity() throws Exception {
     try (FelixServer a = FelixServer.start(data.resolve("a"), "pg", files);
         FelixServer b = FelixServer.start(data.resolve("b"), "pg", files);
         DynamoDbClient first = SdkClient.connect(a.endpoint(), Workloads.TIMEOUT, THREADS);
@@ -52,38 +73,7 @@ class QuotaIT {
                 .credentialsProvider(
                     StaticCredentialsProvider.create(AwsBasicCredentials.create("a", "b")))
                 .build()) {
-      TestTable.withHashKey(first, "Limited");
-      first.updateTable(
-          table ->
-              table.tableName("Limited").onDemandThroughput(max -> max.maxWriteRequestUnits(100L)));
-      assertEquals(
-          "TableWriteMaxOnDemandThroughputExceeded",
-          assertThrows(ThrottlingException.class, () -> exhaust(first))
-              .throttlingReasons()
-              .get(0)
-              .reason());
-      Workloads.await(
-          "the table is active",
-          () ->
-              first
-                  .describeTable(table -> table.tableName("Limited"))
-                  .table()
-                  .tableStatusAsString()
-                  .equals("ACTIVE"));
-      first.updateTable(
-          table ->
-              table
-                  .tableName("Limited")
-                  .billingMode("PROVISIONED")
-                  .provisionedThroughput(
-                      units -> units.readCapacityUnits(100L).writeCapacityUnits(100L)));
-      assertEquals(
-          "TableWriteProvisionedThroughputExceeded",
-          assertThrows(ProvisionedThroughputExceededException.class, () -> exhaust(first))
-              .throttlingReasons()
-              .get(0)
-              .reason());
-
+      createAndExhaustTable(first);
       assertEquals(100, rate(List.of(first)), 10, "one server");
       inParallel(
           thread -> {
@@ -95,9 +85,40 @@ class QuotaIT {
       System.out.println(new AdminClient(a).shell("top", "--limit", "3"));
       assertEquals(100, rate(List.of(first, second)), 20, "two servers");
       assertEquals(100, rate(List.of(second)), 20, "all load on one of two servers");
-    } finally {
-      TestServer.dropDatabase(database);
     }
+  }
+
+  private static void createAndExhaustTable(DynamoDbClient sdk) throws Exception {
+    TestTable.withHashKey(sdk, "Limited");
+    sdk.updateTable(
+        table ->
+            table.tableName("Limited").onDemandThroughput(max -> max.maxWriteRequestUnits(100L)));
+    assertEquals(
+        "TableWriteMaxOnDemandThroughputExceeded",
+        assertThrows(ThrottlingException.class, () -> exhaust(sdk))
+            .throttlingReasons()
+            .get(0)
+            .reason());
+    Workloads.await(
+        "the table is active",
+        () ->
+            sdk.describeTable(table -> table.tableName("Limited"))
+                .table()
+                .tableStatusAsString()
+                .equals("ACTIVE"));
+    sdk.updateTable(
+        table ->
+            table
+                .tableName("Limited")
+                .billingMode("PROVISIONED")
+                .provisionedThroughput(
+                    units -> units.readCapacityUnits(100L).writeCapacityUnits(100L)));
+    assertEquals(
+        "TableWriteProvisionedThroughputExceeded",
+        assertThrows(ProvisionedThroughputExceededException.class, () -> exhaust(sdk))
+            .throttlingReasons()
+            .get(0)
+            .reason());
   }
 
   private static void exhaust(DynamoDbClient sdk) {

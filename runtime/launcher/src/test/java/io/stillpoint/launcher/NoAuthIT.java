@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("DDB-10")
-@Tag("slow")
 class NoAuthIT {
   @Test
   void servesAnyoneUntilAKeyHasExisted(@TempDir Path folder) throws Exception {

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Signs in to a stub of STS and an empty bucket, since S3Proxy has no temporary credentials. */
 @Tag("BKP-2")
-@Tag("slow")
 class AwsCredentialsIT {
   private static final String CREDENTIALS =
       """
@@ -83,6 +82,7 @@ class AwsCredentialsIT {
   }
 
   @Test
+  @Tag("slow")
   void exchangesTheCurrentTokenForCredentials() throws Exception {
     Path token = data.resolve("token");
     Map<String, String> environment =

@@ -30,7 +30,6 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  */
 @Tag("BKP-2")
 @Tag("BKP-5")
-@Tag("slow")
 class DisasterDrillIT {
   private static final String FILE = "io.stillpoint.backup.cfg";
 
@@ -39,6 +38,7 @@ class DisasterDrillIT {
   @Test
   @Tag("BKP-6")
   @Tag("BKP-9")
+  @Tag("slow")
   void recoversFromS3() throws Exception {
     try (S3TestServer s3 = new S3TestServer(folder)) {
       List<String> settings =

@@ -32,7 +32,6 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /** Rehearses a recovery from the encrypted bucket of a deployment that is running. */
 @Tag("BKP-14")
-@Tag("slow")
 class RehearsalIT {
   private static final String STORE = "s3://" + S3TestServer.BUCKET + "/store";
 

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that the server follows changes to {@code deploy/} without failing client requests. */
 @Tag("RT-2")
 @Tag("RT-3")
-@Tag("slow")
 class DeployIT {
   private static final String SQLITE = "io.stillpoint.sqlite";
 

@@ -39,7 +39,6 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 @Tag("CONF-6")
 @Tag("SNAP-8")
 @Tag("cycles")
-@Tag("slow")
 @ExtendWith(SharedServer.Stopped.class)
 class DynamicsIT {
   private static final int CYCLES = Integer.getInteger("stillpoint.cycles", 1);
@@ -78,6 +77,7 @@ class DynamicsIT {
 
   /** Refreshing the engine also refreshes the HTTP bundle, which imports from it. */
   @Test
+  @Tag("slow")
   void restartsEngineBundleUnderLoad(@TempDir Path data, @TempDir Path folder) throws Exception {
     expiresDirectSnapshots = false;
     runCycles(ENGINE, data, folder);

@@ -93,7 +93,6 @@ class MongoBundleIT {
 
   @Test
   @Tag("RT-5")
-  @Tag("slow")
   void swapsToMongoAndBackUnderLoad() throws Exception {
     swapUnderLoad("mongo", "local");
   }

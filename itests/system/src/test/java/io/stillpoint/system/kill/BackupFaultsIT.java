@@ -25,7 +25,6 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  * Runs the backup commands against a server process with a full disk, a crash or a second server.
  */
 @Tag("BKP-3")
-@Tag("slow")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs unshare")
 class BackupFaultsIT {
   @TempDir Path data;
@@ -74,6 +73,7 @@ class BackupFaultsIT {
   }
 
   @Test
+  @Tag("slow")
   void deletesPartialExportAfterKill() throws Exception {
     try (ServerProcess server = ServerProcess.start(data)) {
       importTable(server);
@@ -91,6 +91,7 @@ class BackupFaultsIT {
 
   @Test
   @Tag("DROP-8")
+  @Tag("slow")
   void endOfScheduledBackupWakesPoller() throws Exception {
     String database = TestServer.createDatabase();
     Map<String, List<String>> files = new HashMap<>(PostgresServers.homeConfig(database));
@@ -118,6 +119,7 @@ class BackupFaultsIT {
   }
 
   @Test
+  @Tag("slow")
   void refusesPrivateStoreWithSeveralServers(@TempDir Path otherData) throws Exception {
     String database = TestServer.createDatabase();
     try (ServerProcess one = ServerProcess.start(data, PostgresServers.homeConfig(database));

@@ -37,7 +37,7 @@ import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
  * Starts a server with four instances, and moves and restores a table into Cassandra, while busy
  * loops compete for the processors. The property {@code stillpoint.busyLoops} sets their number.
  */
-@Tag("slow")
+@Tag("bulkheads")
 @Tag("RT-5")
 @Tag("BKP-5")
 class BusyMachineIT {

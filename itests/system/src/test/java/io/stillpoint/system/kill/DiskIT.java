@@ -29,7 +29,6 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  * full disk, and acknowledging a write whose sync failed.
  */
 @Tag("OPS-9")
-@Tag("slow")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs LD_PRELOAD and unshare")
 class DiskIT {
   private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(20);
@@ -68,6 +67,7 @@ class DiskIT {
   }
 
   @Test
+  @Tag("slow")
   void needsOneFolderThatMayHoldNativeCode(@TempDir Path data) throws Exception {
     assumeMounts();
     Path cache = Files.createDirectory(data.resolve("cache"));
@@ -86,6 +86,7 @@ class DiskIT {
   }
 
   @Test
+  @Tag("slow")
   void refusesToStartOnReadOnlyDiskAndKeepsData(@TempDir Path data) throws Exception {
     assumeMounts();
     try (ServerProcess server = ServerProcess.start(data);

@@ -26,7 +26,6 @@ import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 /**
  * Checks that a table stays protected after the home fails over to a PostgreSQL standby that lags.
  */
-@Tag("failover")
 @Tag("BKP-12")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class FailoverCases {

@@ -33,7 +33,6 @@ import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
  */
 @Tag("COORD-11")
 @Tag("COORD-12")
-@Tag("slow")
 class GenericHomeIT {
   @TempDir Path first;
   @TempDir Path second;
@@ -60,6 +59,7 @@ class GenericHomeIT {
   }
 
   @Test
+  @Tag("slow")
   void servesWithOnlyCassandra() throws Exception {
     String keyspace = CassandraTestServer.newKeyspace();
     try {

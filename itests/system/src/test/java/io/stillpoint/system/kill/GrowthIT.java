@@ -41,7 +41,6 @@ import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 /** Follows docs/operating/several-servers.md with one access key, a stream and an archive. */
 @Tag("COORD-11")
 @Tag("DDB-10")
-@Tag("slow")
 class GrowthIT {
   private static final String POSTGRES = "io.stillpoint.postgres-pg.cfg";
 

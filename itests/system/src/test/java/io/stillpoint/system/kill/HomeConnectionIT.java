@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Changes where a server finds its home. A proxy stands for the database's old address. */
 @Tag("OPS-24")
-@Tag("slow")
 class HomeConnectionIT {
   private final String database = TestServer.createDatabase();
   private final FaultProxy oldAddress = new FaultProxy();
@@ -60,6 +59,7 @@ class HomeConnectionIT {
   }
 
   @Test
+  @Tag("slow")
   void changesTheAddressWhileTheServerWaitsToStart() throws Exception {
     server.stop();
     oldAddress.close();
@@ -79,6 +79,7 @@ class HomeConnectionIT {
   }
 
   @Test
+  @Tag("slow")
   void refusesSharedDefaultOnPrivateInstance() throws Exception {
     server.command("instance:add", "own", "--backend", "sqlite", "path=data/own.db");
 
@@ -88,6 +89,7 @@ class HomeConnectionIT {
   }
 
   @Test
+  @Tag("slow")
   void makesADeclaredHomeLocalAlsoOnAStoppedServer(@TempDir Path otherData) throws Exception {
     server.command(
         "instance:add",

@@ -21,7 +21,6 @@ import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
 
 /** Kills the server repeatedly while it backfills the expiry index and deletes expired items. */
 @Tag("DDB-6")
-@Tag("slow")
 class KillExpiryIT {
   private static final String TABLE = "sessions";
   private static final int ITEMS = 30_000;

@@ -106,7 +106,6 @@ class KillJobIT {
   }
 
   @Test
-  @Tag("slow")
   void activatesIndexExactlyOnceAfterKill(@TempDir Path data) throws Exception {
     Path etc = Files.createDirectories(data.resolve("etc"));
     for (Map.Entry<String, List<String>> file : PostgresServers.homeConfig(database).entrySet()) {

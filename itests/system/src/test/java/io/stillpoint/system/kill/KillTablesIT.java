@@ -39,7 +39,6 @@ import software.amazon.awssdk.services.dynamodb.model.TableStatus;
  * creation and a deletion.
  */
 @Tag("kills")
-@Tag("slow")
 class KillTablesIT {
   private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(20);
 
@@ -55,6 +54,7 @@ class KillTablesIT {
   @Test
   @Tag("DDB-5")
   @Tag("DDB-12")
+  @Tag("slow")
   void resumesBackfillAfterKill(@TempDir Path data) throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         DynamoDbClient sdk = Workloads.connect(server)) {
@@ -135,6 +135,7 @@ class KillTablesIT {
 
   @Test
   @Tag("RT-11")
+  @Tag("slow")
   void registryMatchesCatalogAfterKill(@TempDir Path data) throws Exception {
     int interrupted = 0;
     try (ServerProcess server = ServerProcess.start(data)) {

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A second server meets a bad version of the home's bundle, without having had a turn at it. */
 @Tag("OPS-19")
-@Tag("slow")
 class LateServerIT {
   private static final String UPGRADE = "backend:update --upgrade-schema ";
   private static final String UNPIN = "backend:update postgres --unpin";
@@ -38,6 +37,7 @@ class LateServerIT {
   }
 
   @Test
+  @Tag("slow")
   void doesNotInstallAnUpgradeThatFailedAfterItsRollout() throws Exception {
     Path bad = jar("9.0.0", 1, DefectiveComponent.FAILS_SOME_USER_CALLS);
     AppendingLoad.createTable(first, "items");
@@ -57,6 +57,7 @@ class LateServerIT {
   }
 
   @Test
+  @Tag("slow")
   void returnsFromBeingLockedOutByTheRaisedSchema() throws Exception {
     ServerProcess second = deployment.join();
     Path bad = jar("9.0.0", 1, DefectiveComponent.THROWS);
@@ -95,6 +96,7 @@ class LateServerIT {
   }
 
   @Test
+  @Tag("slow")
   void rollsBackLocallyIfTheDeclaredVersionHangs() throws Exception {
     try (ServerProcess second = catchUp(DefectiveComponent.HANGS_STARTING, "Still starting")) {
       second.awaitOutput("health:check", "A restart would load the same version");

@@ -33,7 +33,6 @@ import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 
 /** More clients than the instance's connections and initial permits ask for what is locked. */
 @Tag("HA-3")
-@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LongLocksIT {
   private static final int CLIENTS = 150;
@@ -76,6 +75,7 @@ class LongLocksIT {
   }
 
   @Test
+  @Tag("slow")
   void lockedTableSparesOtherTables() throws Exception {
     server.steps.createPlainTable(server.sdk, "other");
     assertWritable(

@@ -32,7 +32,6 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 /** Migrates a table that is being written into each backend, and kills the server in each phase. */
 @Tag("BKP-10")
 @Tag("kills")
-@Tag("slow")
 @ExtendWith(SharedServer.class)
 class MigrationKillIT {
   private static final Map<String, String> ENVIRONMENT =
@@ -59,6 +58,7 @@ class MigrationKillIT {
   }
 
   @Test
+  @Tag("slow")
   void postgres() throws Exception {
     String database = TestServer.createDatabase();
     try {
@@ -69,6 +69,7 @@ class MigrationKillIT {
   }
 
   @Test
+  @Tag("slow")
   void mongodb() throws Exception {
     String database = MongoTestServer.createDatabase();
     try {
@@ -79,6 +80,7 @@ class MigrationKillIT {
   }
 
   @Test
+  @Tag("slow")
   void cassandra() throws Exception {
     String keyspace = CassandraTestServer.newKeyspace();
     try {
@@ -131,6 +133,7 @@ class MigrationKillIT {
   }
 
   @Test
+  @Tag("slow")
   void followsABurstOfLargeItemsAndAMoveOfTheHome() throws Exception {
     Files.write(
         Files.createDirectories(data.resolve("etc")).resolve("io.stillpoint.sqlite-next.cfg"),
@@ -173,6 +176,7 @@ class MigrationKillIT {
   }
 
   @Test
+  @Tag("slow")
   void signsRequestsAndLoadsARealExport(@TempDir Path other) throws Exception {
     try (ServerProcess source = ServerProcess.start(other);
         ServerProcess server =

@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores the home to a time before a revocation, which only the backup store remembers. */
 @Tag("OPS-22")
-@Tag("slow")
 class NewServerAfterRestoreIT {
   @TempDir static Path folder;
   private static String database;

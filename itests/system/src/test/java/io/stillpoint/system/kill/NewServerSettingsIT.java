@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replaces the only server of a deployment with one that has no copy of the record. */
 @Tag("OPS-24")
-@Tag("slow")
 class NewServerSettingsIT {
   @TempDir static Path folder;
   private static String database;

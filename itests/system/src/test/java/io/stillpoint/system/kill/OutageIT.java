@@ -28,7 +28,6 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  * -Dstillpoint.outage=N} extends the outage to N seconds.
  */
 @Tag("DDB-12")
-@Tag("slow")
 class OutageIT {
   private static final Duration OUTAGE =
       Duration.ofSeconds(Integer.getInteger("stillpoint.outage", 0));

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
  * a small item of their table. Half of the items share a partition.
  */
 @Tag("NET-3")
-@Tag("slow")
 class ReadFloodIT {
   private static final int CLIENTS = 64;
   private static final int BATCH_ITEMS = 25;
@@ -59,6 +58,7 @@ class ReadFloodIT {
   }
 
   @Test
+  @Tag("slow")
   void survivesOnPostgres() throws Exception {
     String database = TestServer.createDatabase();
     try (Connection other = TestServer.connect(database);
@@ -77,6 +77,7 @@ class ReadFloodIT {
   }
 
   @Test
+  @Tag("slow")
   void survivesOnMongo() throws Exception {
     String database = MongoTestServer.createDatabase();
     try {
@@ -87,6 +88,7 @@ class ReadFloodIT {
   }
 
   @Test
+  @Tag("slow")
   void survivesOnCassandra() throws Exception {
     String keyspace = CassandraTestServer.newKeyspace();
     try {
@@ -98,6 +100,7 @@ class ReadFloodIT {
 
   /** The tiny items make each page ask MongoDB for thousands of entries. */
   @Test
+  @Tag("slow")
   void survivesLargerItemsAfterTinyOnesOnMongo() throws Exception {
     String database = MongoTestServer.createDatabase();
     var files = MongoServers.config(MongoTestServer.uri(), database, "mongo");
@@ -127,6 +130,7 @@ class ReadFloodIT {
 
   /** The capacity of a write depends on the item that it replaces. */
   @Test
+  @Tag("slow")
   void survivesWritesThatReplaceManyItems() throws Exception {
     try (ServerProcess server = ServerProcess.start(data, List.of(), DenseItemsIT.ENVIRONMENT)) {
       client = new RawClient(server.endpoint());

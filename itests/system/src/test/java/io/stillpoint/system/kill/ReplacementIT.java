@@ -14,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Loses one of two servers, together with its data folder. */
 @Tag("OPS-26")
-@Tag("slow")
 class ReplacementIT {
   @TempDir Path folder;
   private TestDeployment deployment;
@@ -37,6 +36,7 @@ class ReplacementIT {
   }
 
   @Test
+  @Tag("slow")
   void replacesKilledServerWithoutOperator() throws Exception {
     victim.kill();
     deployment.join().command("setting:set slowRequestMillis=9000");
@@ -52,6 +52,7 @@ class ReplacementIT {
   }
 
   @Test
+  @Tag("slow")
   void dismissedServerCatchesUpAfterPause() throws Exception {
     victim.signal("STOP");
     survivor.command("setting:set slowRequestMillis=9000");

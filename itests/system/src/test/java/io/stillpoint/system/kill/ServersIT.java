@@ -41,7 +41,6 @@ import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 @Tag("DDB-5")
 @Tag("DDB-12")
 @Tag("RT-11")
-@Tag("slow")
 class ServersIT {
   /** A third of {@code -Dstillpoint.kills}, because each takeover waits for a lease to expire. */
   private static final int KILLS = Math.max(1, Workloads.KILLS / 3);

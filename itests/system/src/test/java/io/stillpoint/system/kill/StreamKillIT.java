@@ -21,7 +21,6 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /** Checks the users of the change log after a {@link StreamScenario}. */
 @Tag("kills")
-@Tag("slow")
 @Tag("DDB-6")
 @Tag("RT-5")
 class StreamKillIT {

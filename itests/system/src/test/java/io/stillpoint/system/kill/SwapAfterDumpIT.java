@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores the home to a time before a table left it, and calls a server while it starts. */
 @Tag("RT-5")
-@Tag("slow")
 class SwapAfterDumpIT {
   @TempDir static Path folder;
   private static String home;

@@ -35,7 +35,6 @@ import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
  * writes and the probes must succeed on new connections, without a retry.
  */
 @Tag("OPS-13")
-@Tag("slow")
 @SuppressWarnings("try") // An attack runs in the background until it is closed.
 class AttackIT {
   private static final AwsCredentialsIdentity KEY =
@@ -54,6 +53,7 @@ class AttackIT {
   private URI admin;
 
   @Test
+  @Tag("slow")
   void withDefaultLimits() throws Exception {
     start(12_000, true);
     attack("idle", endpoint, 5_000, "", STALL);
@@ -86,6 +86,7 @@ class AttackIT {
   /** An honest client waits behind thousands of handshakes, so this needs idle processors. */
   @Test
   @Tag("speed")
+  @Tag("slow")
   void withTls() throws Exception {
     Pem pem = Pem.generate(data, "localhost", "-1d", 30);
     Path file = Files.writeString(data.resolve("tls.pem"), pem.certificate() + pem.key());

@@ -20,7 +20,6 @@ import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 
 /** Manages a key on one server and uses it on another that shares the metadata store. */
 @Tag("DDB-10")
-@Tag("slow")
 class SharedKeysIT {
   private final String database = TestServer.createDatabase();
 
