@@ -303,12 +303,6 @@
       </exclusions>
     </dependency>
 
-    <!-- Lets a test simulate a database with a newer format. -->
-    <dependency>
-      <groupId>org.xerial</groupId>
-      <artifactId>sqlite-jdbc</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
@@ -329,6 +323,15 @@
             </manifest>
           </archive>
         </configuration>
+        <executions>
+          <!-- Publishes the fixtures, which the system tests of the launcher use. -->
+          <execution>
+            <id>tests</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
       <!-- The launcher starts every jar in a bundle folder, so none may remain from an earlier build. -->
       <plugin>
@@ -605,15 +608,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <stillpoint.distribution>${distribution}</stillpoint.distribution>
-          </systemPropertyVariables>
-        </configuration>
       </plugin>
     </plugins>
   </build>
