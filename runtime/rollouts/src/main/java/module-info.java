@@ -8,7 +8,6 @@
 @org.jspecify.annotations.NullMarked
 module io.stillpoint.engine.rollouts {
   requires io.stillpoint.engine;
-  requires io.stillpoint.format;
   requires io.stillpoint.protocol;
   requires io.stillpoint.server;
   requires io.stillpoint.support;

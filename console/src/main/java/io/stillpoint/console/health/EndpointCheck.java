@@ -18,7 +18,6 @@ import org.osgi.service.component.annotations.Component;
  */
 @Component(property = {"hc.name=endpoint", "hc.tags=" + HealthMonitor.READY})
 public final class EndpointCheck implements HealthCheck {
-
   private final BundleContext context;
 
   @Activate
@@ -32,7 +31,7 @@ public final class EndpointCheck implements HealthCheck {
     if (endpoint == null) {
       return new Result(CRITICAL, "The HTTP bundle is not running.");
     }
-    // The console does not import the http bundle, whose Endpoint defines these properties.
+    // The console does not import the http bundle, whose Endpoint names the other properties.
     if (EndpointStatus.of(endpoint::getProperty) != EndpointStatus.LISTENING) {
       return new Result(CRITICAL, String.valueOf(endpoint.getProperty("stillpoint.http.reason")));
     }

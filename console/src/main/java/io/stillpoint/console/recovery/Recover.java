@@ -47,7 +47,6 @@ import picocli.CommandLine.Option;
       "  recover --choose table/Music=use-local --discard-writes --yes"
     })
 public final class Recover extends ShellCommand {
-
   @Reference volatile Optional<RecoveryPlanner> plannerService;
   @Reference Instances instances;
 

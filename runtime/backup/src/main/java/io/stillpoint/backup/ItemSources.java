@@ -64,6 +64,7 @@ final class ItemSources {
             .locateUnlessDropped(job.table())
             .filter(table -> ChangeLogSettings.of(table.definition()).hasRecovery())
             .isPresent();
+    ReadableStore store = context.owner().readable(context.stores().settings());
     TableArchives known = archives.archives(job.table());
     Optional<RecoveryWindow> last = known.ofTable(id, null);
     boolean passed = last.filter(window -> window.earliest().isAfter(time)).isPresent();
@@ -79,7 +80,7 @@ final class ItemSources {
       throw new BackupException(
           "The archive of table '" + job.table().name() + "' has ended before " + time + ".");
     }
-    return window.map(found -> archives.open(context.stores().store(), found.source(time)));
+    return window.map(found -> archives.open(store, found.source(time)));
   }
 
   /** Opens a backup. A system backup has no data files: its marker names a time in an archive. */

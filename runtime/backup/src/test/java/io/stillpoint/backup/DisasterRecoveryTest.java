@@ -169,9 +169,7 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     TableDefinition table = definition(next, "Music");
     assertEquals(
         List.of("tags", "stream", "point-in-time recovery", "deletion protection"),
-        TablePath.DISASTER_RECOVERY.copiesBeyond(TablePath.RESTORE, table).stream()
-            .map(TableAttribute::label)
-            .toList());
+        TablePath.DISASTER_RECOVERY.deferred(table).stream().map(TableAttribute::label).toList());
     assertEquals(Optional.empty(), table.setting(TimeToLive.SETTING));
     next.recovery.resumeTtl(ALL);
     assertEquals(

@@ -64,6 +64,22 @@ class TableDescriptionTest extends BackupFixture {
   }
 
   @Test
+  void restoresWithTheWarmThroughputOfAnOverride() {
+    create(BackupServer.SCHEMA);
+    server.expect(server.backups.create(TestEngine.ACCOUNT, "Music", "nightly", 0), "COMPLETED");
+    String backup = values("BackupArn", server.client.ok("ListBackups", "{}")).get(0);
+    assertContains(
+        "'ReadUnitsPerSecond':20000",
+        server.client.ok(
+            "RestoreTableFromBackup",
+            "{'BackupArn':'"
+                + backup
+                + "','TargetTableName':'Copy','GlobalSecondaryIndexOverride':[{'IndexName':'byG',"
+                + "'KeySchema':[{'AttributeName':'g','KeyType':'HASH'}],'Projection':{'ProjectionType':'KEYS_ONLY'},"
+                + "'WarmThroughput':{'ReadUnitsPerSecond':20000}}]}"));
+  }
+
+  @Test
   void changesProtectionAndMaximumsAtOnce() {
     create(BackupServer.SCHEMA + ",'OnDemandThroughput':{},'WarmThroughput':{}");
     update("'TableClass':'STANDARD_INFREQUENT_ACCESS'");

@@ -14,7 +14,6 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface Endpoint extends Supplier<Map<String, Object>> {
-
   /**
    * Service property: the listener's URL, such as http://127.0.0.1:8000. Present while listening.
    */

@@ -174,7 +174,7 @@ public final class StoreOwner {
   public ReadableStore readable(BackupSettings settings) {
     Decision decision;
     try {
-      decision = examine(settings).decision();
+      decision = check(settings).examine(rivals(null)).decision();
     } catch (BackupException | StorageException | ServiceException e) {
       return stores.store(settings);
     }

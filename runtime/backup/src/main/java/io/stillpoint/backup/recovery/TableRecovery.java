@@ -105,7 +105,7 @@ final class TableRecovery {
     }
     TableDefinition definition = selector.latestDefinition(source, saved);
     settings =
-        TablePath.DISASTER_RECOVERY.copiesBeyond(TablePath.RESTORE, definition).stream()
+        TablePath.DISASTER_RECOVERY.deferred(definition).stream()
             .map(TableAttribute::label)
             .toList();
     pausedTtl = ttlAttribute(definition).orElse("");

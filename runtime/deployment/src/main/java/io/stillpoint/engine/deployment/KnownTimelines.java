@@ -38,6 +38,10 @@ public final class KnownTimelines {
     started = clock.instant();
   }
 
+  /** Makes the framework stop the writers that use this component before the last stamp. */
+  @Reference
+  void stopBefore(TimelineMonitor monitor) {}
+
   /** Returns whether a time precedes this server's start, so that it may have missed a rollback. */
   public boolean isBeforeStart(Instant time) {
     return time.isBefore(started);

@@ -173,7 +173,6 @@ public final class DeclarationRestore {
   List<String> restoreTriggers(Plan plan) {
     List<String> failures = new ArrayList<>();
     for (Map.Entry<String, String> stored : plan.declared().triggers().entrySet()) {
-
       Step step = step(plan, stored.getKey(), stored.getValue());
       if (step.action() == Action.RESTORE) {
         try {

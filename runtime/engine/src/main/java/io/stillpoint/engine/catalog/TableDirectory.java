@@ -48,7 +48,6 @@ public final class TableDirectory {
   private final TableLocator locator;
   private final RegistryCache registrations;
   private final WriteBarrier writeBarrier;
-
   private final Map<Name, Route> routes = new ConcurrentHashMap<>();
 
   private record Name(String account, String table) {

@@ -101,8 +101,8 @@ public final class TableSizes implements AutoCloseable {
     this(backends, clock, new Scheduler(clock, "measure", THREADS), TIMEOUT);
   }
 
-  public TableSizes(
-      BackendDirectory backends, EngineClock clock, Executor executor, Duration timeout) {
+  /** Measures on the given executor, and closes it if it is a {@link Scheduler}. */
+  TableSizes(BackendDirectory backends, EngineClock clock, Executor executor, Duration timeout) {
     this.backends = backends;
     this.clock = clock;
     this.executor = executor;

@@ -6,6 +6,7 @@ import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.TimelineMonitor;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.Throwables;
@@ -79,6 +80,10 @@ public final class JobMonitor implements AutoCloseable {
     poller = new Scheduler(clock, "job-monitor", 1);
     poller.repeat(this::poll, POLL_INTERVAL, POLL_INTERVAL);
   }
+
+  /** Makes the framework stop the writers that use this component before the last stamp. */
+  @Reference
+  void stopBefore(TimelineMonitor monitor) {}
 
   /** Creates a runner for a kind of job, whose jobs this monitor then observes. */
   public JobRunner newRunner(JobKind kind, Scheduler scheduler, Duration lease) {

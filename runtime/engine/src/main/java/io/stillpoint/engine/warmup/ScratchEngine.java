@@ -54,11 +54,8 @@ final class ScratchEngine implements WarmUp {
 
   private final List<Lease<StorageEngine>> leases;
   private final BooleanSupplier mayContinue;
-
   private final BackendServices services;
-
   private final JobBudget budget;
-
   private final TemporaryKey key;
   private final EngineAssembly engine;
   private final List<Script> scripts;

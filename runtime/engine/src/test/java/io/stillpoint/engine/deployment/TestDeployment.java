@@ -17,7 +17,6 @@ import io.stillpoint.engine.table.lifecycle.TableLifecycle;
 import io.stillpoint.engine.table.lifecycle.TransitionScheduler;
 import io.stillpoint.engine.table.recovery.Inventory;
 import io.stillpoint.engine.table.recovery.RestoreMonitor;
-import io.stillpoint.engine.table.recovery.TimelineMonitor;
 import io.stillpoint.engine.table.ttl.ExpiryService;
 import io.stillpoint.engine.testing.Components;
 import io.stillpoint.engine.testing.TestDirectory;

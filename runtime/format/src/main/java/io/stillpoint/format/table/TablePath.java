@@ -45,7 +45,11 @@ public enum TablePath {
     return copy(this::copies, source, table, now);
   }
 
-  /** Like {@link #finish}, for a job that has stored that method's result instead of its path. */
+  /**
+   * Like {@link #finish}, for a job that has stored that method's result instead of its path.
+   * Copies what any path defers: for the other paths, the planned value is the one that the table
+   * has already.
+   */
   public static TableDefinition finishAsPlanned(
       TableDefinition planned, TableDefinition table, Instant now) {
     return copy(
@@ -55,11 +59,11 @@ public enum TablePath {
         now);
   }
 
-  /** Returns the attributes of a source that this path copies and another path does not. */
-  public List<TableAttribute> copiesBeyond(TablePath other, TableDefinition source) {
-    TableDefinition bare = other.begin(source, source);
+  /** Returns the attributes of a source that the new table gets only after its load. */
+  public List<TableAttribute> deferred(TableDefinition source) {
+    TableDefinition bare = blank(source);
     return Stream.of(TableAttribute.values())
-        .filter(this::copies)
+        .filter(attribute -> attribute.on(this) == Survival.DEFER)
         .filter(attribute -> !attribute.copy(source, bare, source.created()).equals(bare))
         .toList();
   }

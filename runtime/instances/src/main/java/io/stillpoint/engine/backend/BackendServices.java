@@ -367,7 +367,6 @@ public final class BackendServices implements AutoCloseable {
     }
   }
 
-  /** Rejects all further leases. The backends keep running. */
   /** Rejects all further leases when the engine stops. The backends keep running. */
   @Deactivate
   @Override

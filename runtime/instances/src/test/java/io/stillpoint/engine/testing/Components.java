@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Creates one server's components on demand, as Declarative Services does. A test therefore need
- * not change when a component gets another collaborator. Thread-safe.
+ * Creates one server's components on demand, so that a test need not change when a component gets
+ * another collaborator. Unlike Declarative Services, it reads no annotations and calls no bind
+ * methods. Thread-safe.
  */
 public class Components implements AutoCloseable {
   private final Map<Class<?>, Object> components = new HashMap<>();

@@ -43,7 +43,6 @@ public record LocalServer(Path data, String directory) implements ShellTarget {
       implements Session {
     @Override
     public int run(String line, ResponseReader responses) throws IOException {
-
       // A line break in the name would begin a command.
       String header = directory.matches("\\P{Cntrl}*") ? "#directory " + directory + "\n" : "";
       byte[] text = (header + line).getBytes(StandardCharsets.UTF_8);

@@ -315,10 +315,10 @@ final class BundleLifecycle {
               .findFirst()
               .or(() -> componentProblem(bundle, name))
               .orElse("It has registered no services; see the server log.");
-      // A failed check is reported in a sentence that begins with the instance.
+      CompatibilityResult checked = checks.resultOfUpdate(name);
       String problem =
-          checks.resultOfUpdate(name) instanceof CompatibilityResult.Failed
-              ? reason
+          checked instanceof CompatibilityResult.Failed
+              ? checked.problem(name).orElseThrow()
               : "'" + name + "' did not begin to serve: " + reason;
       problems.add(problem.endsWith(".") ? problem : problem + ".");
     }

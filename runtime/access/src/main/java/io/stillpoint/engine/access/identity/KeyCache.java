@@ -55,7 +55,10 @@ final class KeyCache {
   /** Guarded by this. */
   private Attempt latest = new Attempt(new CountDownLatch(0), Deadline.after(Duration.ZERO));
 
-  /** Creates a cache in which a request needs a permit to wait beyond the {@link #GRACE}. */
+  /**
+   * Creates a cache in which a request needs a place among the waiters to wait beyond the {@link
+   * #GRACE}.
+   */
   KeyCache(String issuerUrl, Source source, EngineClock clock, Semaphore waiters) {
     this.issuerUrl = issuerUrl;
     this.source = source;

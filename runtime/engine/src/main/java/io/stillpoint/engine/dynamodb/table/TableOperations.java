@@ -383,18 +383,18 @@ public final class TableOperations implements TableApi {
           "Resource cannot be deleted as it is currently protected against deletion. Disable"
               + " deletion protection first.");
     }
-    TableSizes.Sizes sizes = sizes(table);
+    TableSizes.Sizes lastSizes = sizes(table);
     listeners().beforeDeletion(table.definition());
     if (settings.current().instantTables()) {
       lifecycle.deleteNow(List.of(table), Deadline.after(TransitionWaiter.LIMIT));
     } else {
       lifecycle.delete(table, transitionDueAt(table.instance()));
     }
-    this.sizes.invalidate(table.definition().id());
+    sizes.invalidate(table.definition().id());
     return description(
         "TableDescription",
         new TableInfo(table.definition(), TableStatus.DELETING, table.revision(), table.instance()),
-        sizes);
+        lastSizes);
   }
 
   private static void requireNoSwap(TableInfo table) {

@@ -59,7 +59,6 @@ public final class ControlPlane implements AutoCloseable {
   private final EngineClock clock;
   private final Scheduler passes;
   private final Scheduler workers;
-
   private final TableLifecycle lifecycle;
   private final BackfillJobs backfills;
   private final TransitionScheduler transitions;

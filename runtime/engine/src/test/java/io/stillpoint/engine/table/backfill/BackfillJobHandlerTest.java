@@ -43,6 +43,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -159,7 +160,7 @@ class BackfillJobHandlerTest {
         backends.budget(),
         deployment.metadata,
         tables,
-        new TableSizes(backends, backends.clock(), task -> {}, Duration.ZERO),
+        deployment.create(TableSizes.class, (Executor) task -> {}, Duration.ZERO),
         payload,
         progress);
   }

@@ -1,10 +1,9 @@
-package io.stillpoint.engine.table.recovery;
+package io.stillpoint.engine.deployment;
 
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
-import io.stillpoint.engine.deployment.Timelines;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.InstanceScheduler;
 import io.stillpoint.engine.time.Scheduler;
