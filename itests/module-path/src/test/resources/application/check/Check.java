@@ -49,6 +49,7 @@ import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
+import io.stillpoint.engine.table.lifecycle.TableFinder;
 import io.stillpoint.engine.table.lifecycle.TableLifecycle;
 import io.stillpoint.engine.table.lifecycle.TransitionScheduler;
 import io.stillpoint.engine.table.recovery.Inventory;
@@ -179,6 +180,7 @@ public final class Check {
             transitions,
             backfills,
             restores);
+    TableFinder finder = new TableFinder(registry, tables, locator, registrations, lifecycle);
     TableOperations operations =
         new TableOperations(
             backends,
@@ -186,9 +188,7 @@ public final class Check {
             metadata,
             registry,
             placementRules,
-            tables,
-            locator,
-            registrations,
+            finder,
             lifecycle,
             sizes,
             changeLogs,

@@ -12,7 +12,6 @@ import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.RegistryCache;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableInfo;
@@ -76,7 +75,7 @@ public final class FeatureHost {
   private final DefinitionCache definitions;
   private final TableDirectory tables;
   private final TableLocator locator;
-  private final RegistryCache registrations;
+  private final TableFinder finder;
   private final TableLifecycle lifecycle;
   private final TransitionScheduler transitions;
   private final TableSizes sizes;
@@ -98,7 +97,7 @@ public final class FeatureHost {
       @Reference OwnershipGuard guard,
       @Reference TableDirectory tables,
       @Reference TableLocator locator,
-      @Reference RegistryCache registrations,
+      @Reference TableFinder finder,
       @Reference TableLifecycle lifecycle,
       @Reference TransitionScheduler transitions,
       @Reference TableSizes sizes,
@@ -117,7 +116,7 @@ public final class FeatureHost {
     this.definitions = definitions;
     this.tables = tables;
     this.locator = locator;
-    this.registrations = registrations;
+    this.finder = finder;
     this.lifecycle = lifecycle;
     this.transitions = transitions;
     this.sizes = sizes;
@@ -145,7 +144,7 @@ public final class FeatureHost {
 
   /** Finds a table in any status, as clients see it. */
   public Optional<TableInfo> find(TableRef ref, CallContext context) {
-    return new TableFinder(registry, tables, locator, registrations, lifecycle).find(ref, context);
+    return finder.find(ref, context);
   }
 
   /** Reads a table from the instance that has its current copy, without using a cache. */
@@ -309,7 +308,6 @@ public final class FeatureHost {
    * again.
    */
   public <T> T readStream(String account, StreamRef stream, Function<StreamReader, T> call) {
-    TableFinder finder = new TableFinder(registry, tables, locator, registrations, lifecycle);
     return new StreamOperations(
             registry,
             finder,

@@ -16,8 +16,6 @@ import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.NeedsRecoveryException;
-import io.stillpoint.engine.catalog.RegistryCache;
-import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableLocator;
@@ -83,9 +81,8 @@ public final class TableAdmin implements Tables {
       @Reference NameRegistry registry,
       @Reference DefinitionCache definitions,
       @Reference Inventory inventory,
-      @Reference TableDirectory tables,
       @Reference TableLocator locator,
-      @Reference RegistryCache registrations,
+      @Reference TableFinder finder,
       @Reference TableOperations operations,
       @Reference TableLifecycle lifecycle,
       @Reference TableSizes sizes,
@@ -99,7 +96,7 @@ public final class TableAdmin implements Tables {
     this.sizes = sizes;
     this.backends = backends;
     this.locator = locator;
-    this.finder = new TableFinder(registry, tables, locator, registrations, lifecycle);
+    this.finder = finder;
   }
 
   @Override

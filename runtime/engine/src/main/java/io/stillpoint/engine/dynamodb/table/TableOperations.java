@@ -10,12 +10,10 @@ import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.PlacementRules;
-import io.stillpoint.engine.catalog.RegistryCache;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntents;
-import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.catalog.UpdateRule;
@@ -109,9 +107,7 @@ public final class TableOperations implements TableApi {
       @Reference Metadata metadata,
       @Reference NameRegistry registry,
       @Reference PlacementRules placementRules,
-      @Reference TableDirectory tables,
-      @Reference TableLocator locator,
-      @Reference RegistryCache registrations,
+      @Reference TableFinder finder,
       @Reference TableLifecycle lifecycle,
       @Reference TableSizes sizes,
       @Reference ChangeLogs changeLogs,
@@ -127,7 +123,7 @@ public final class TableOperations implements TableApi {
     this.settings = settings;
     this.clock = clock;
     this.listings = new Listings(clock, () -> settings.current().region());
-    this.finder = new TableFinder(registry, tables, locator, registrations, lifecycle);
+    this.finder = finder;
     lifecycle.limitTables(account -> settings.current().quotas().maxTables(account));
     defineUpdate("UpdateTable", (table, json) -> update(table, UpdateTable.from(json)));
     defineUpdate(

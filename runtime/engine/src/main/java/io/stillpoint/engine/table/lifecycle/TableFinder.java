@@ -22,6 +22,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 
 /**
  * Finds tables in any status for the operations that describe or change them. Unlike {@link
@@ -29,6 +32,7 @@ import java.util.stream.Stream;
  * instance has not created yet, or has already dropped, is described by its intent. The context
  * {@linkplain CallContext#authorize authorizes} what a lookup by name finds. Thread-safe.
  */
+@Component(service = TableFinder.class)
 public final class TableFinder {
   private final NameRegistry registry;
   private final TableDirectory tables;
@@ -36,12 +40,13 @@ public final class TableFinder {
   private final RegistryCache registrations;
   private final TableLifecycle lifecycle;
 
+  @Activate
   public TableFinder(
-      NameRegistry registry,
-      TableDirectory tables,
-      TableLocator locator,
-      RegistryCache registrations,
-      TableLifecycle lifecycle) {
+      @Reference NameRegistry registry,
+      @Reference TableDirectory tables,
+      @Reference TableLocator locator,
+      @Reference RegistryCache registrations,
+      @Reference TableLifecycle lifecycle) {
     this.registry = registry;
     this.tables = tables;
     this.locator = locator;
