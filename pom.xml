@@ -1004,7 +1004,7 @@ engine.range: [0.1,1)
             </goals>
             <configuration>
               <target>
-                <echo level="info">On two cores the default build takes about 8 minutes, and -Pfull about 40.</echo>
+                <echo level="info">On two cores the default build takes about 4 minutes, and -Pfull under 30.</echo>
               </target>
             </configuration>
           </execution>
