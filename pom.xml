@@ -86,6 +86,7 @@
     <stillpoint.tck.sample>true</stillpoint.tck.sample>
     <!-- Several test JVMs share the processors, so only a soak holds backends to one-second limits. -->
     <stillpoint.tck.busy>true</stillpoint.tck.busy>
+    <stillpoint.compileMutants>false</stillpoint.compileMutants>
     <surefire.runOrder>alphabetical</surefire.runOrder>
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
     <surefire.useModulePath>false</surefire.useModulePath>
@@ -943,6 +944,7 @@ engine.range: [0.1,1)
               <stillpoint.tck.results>${project.build.directory}/contracts</stillpoint.tck.results>
               <stillpoint.tck.sample>${stillpoint.tck.sample}</stillpoint.tck.sample>
               <stillpoint.tck.busy>${stillpoint.tck.busy}</stillpoint.tck.busy>
+              <stillpoint.compileMutants>${stillpoint.compileMutants}</stillpoint.compileMutants>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -1136,6 +1138,7 @@ engine.range: [0.1,1)
         <!-- The whole TCK includes its samples. -->
         <full.only>sample</full.only>
         <integration.tests>*IT</integration.tests>
+        <stillpoint.compileMutants>true</stillpoint.compileMutants>
         <stillpoint.tck.sample>false</stillpoint.tck.sample>
         <test.totals.only>false</test.totals.only>
       </properties>

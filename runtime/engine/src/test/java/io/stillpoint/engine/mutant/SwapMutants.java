@@ -122,7 +122,7 @@ final class SwapMutants {
             .edit(
                 "catalog/TableDirectory.java",
                 "new Route(located.toHandle(), expiry)",
-                "new Route(located.toHandle(), backends.clock().after(Duration.ofDays(1)))")
+                "new Route(located.toHandle(), clock.after(Duration.ofDays(1)))")
             .edit("catalog/TableDirectory.java", "new Route(route.handle(), expiry)", "route"),
         Mutant.ofEngine(
                 "serves a copy below the registered cutover number",
