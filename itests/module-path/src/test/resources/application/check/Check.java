@@ -13,6 +13,7 @@ import io.stillpoint.engine.backend.InstanceAdmission;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.RequestSuspensions;
 import io.stillpoint.engine.backend.SnapshotDirectory;
+import io.stillpoint.engine.backend.settings.DataFormatSource;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.CatalogContents;
@@ -99,7 +100,8 @@ public final class Check {
   }
 
   private static void use(SqliteInstance instance) throws Exception {
-    BackendServices services = new BackendServices(true);
+    DataFormatSource format = new DataFormatSource();
+    BackendServices services = new BackendServices(format, true);
     services.addStorage(instance.storage(), PROPERTIES);
     services.addCoordination(instance.coordination(), PROPERTIES);
     EngineClock clock = new EngineClock();
@@ -111,7 +113,7 @@ public final class Check {
     JobBudget budget = new JobBudget(backends, services, clock);
     HomeName homeName = new HomeName(settings);
     LocalState state = new LocalState(noFolder);
-    KnownDatabases databases = new KnownDatabases(state);
+    KnownDatabases databases = new KnownDatabases(state, format);
     HomeLocator homeLocator =
         new HomeLocator(backends, services, admission, clock, homeName, databases, noFolder);
     Metadata metadata = new Metadata(backends, admission, homeName, homeLocator);

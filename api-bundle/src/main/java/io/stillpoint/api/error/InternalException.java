@@ -3,7 +3,7 @@ package io.stillpoint.api.error;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown for corrupt stored data or a defect in the backend. Nothing was changed. */
-public final class InternalException extends StorageException {
+public non-sealed class InternalException extends StorageException {
   private static final long serialVersionUID = 1L;
 
   public InternalException(String message) {

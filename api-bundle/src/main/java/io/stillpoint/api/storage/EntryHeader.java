@@ -45,9 +45,9 @@ public record EntryHeader(int format, int size, int hash) {
     return new EntryHeader(FORMAT, buffer.getInt(SIZE_OFFSET), buffer.getInt(HASH_OFFSET));
   }
 
-  /** Returns the size in a value's header, or 0 if the value is too short to have one. */
+  /** Returns the size in a value's header, or 0 if the value has none or its format is damaged. */
   public static int sizeIn(Bytes value) {
-    return value.length() < LENGTH ? 0 : read(value).size();
+    return value.length() < LENGTH || value.at(0) != FORMAT ? 0 : read(value).size();
   }
 
   /** Writes this header at the position of {@code target}. */

@@ -8,9 +8,10 @@ import java.util.List;
  * The result of a range read.
  *
  * @param entries in range order, ending with the entry that reached the count or byte limit, or
- *     earlier if time is running out
- * @param more false if the range is exhausted; may be true only if a limit or the time ended the
- *     page, and the next page may still be empty
+ *     earlier if time is running out or the next entry is {@linkplain DamagedEntryException
+ *     damaged}
+ * @param more false if the range is exhausted; may be true only if one of those ended the page, and
+ *     the next page may still be empty
  */
 public record Page(List<Entry> entries, boolean more) {
   public Page {

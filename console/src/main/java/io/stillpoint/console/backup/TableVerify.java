@@ -9,6 +9,7 @@ import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Permission;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,6 +40,11 @@ public final class TableVerify extends JobCommand {
   @Option(names = "--repair", description = "Rewrite wrong index and TTL entries.")
   boolean repair;
 
+  @Option(
+      names = "--delete-damaged",
+      description = "Delete up to 100 damaged items. Streams and the archive do not learn of it.")
+  boolean deleteDamaged;
+
   @Option(names = "--rate", paramLabel = "N", description = "Scan at most N entries per second.")
   long rate;
 
@@ -46,7 +52,17 @@ public final class TableVerify extends JobCommand {
 
   @Override
   String start() {
-    return require(verifierService).start(account.id(), table, archive, repair, rate);
+    Set<TableVerifier.Option> options = EnumSet.noneOf(TableVerifier.Option.class);
+    if (archive) {
+      options.add(TableVerifier.Option.ARCHIVE);
+    }
+    if (repair) {
+      options.add(TableVerifier.Option.REPAIR);
+    }
+    if (deleteDamaged) {
+      options.add(TableVerifier.Option.DELETE_DAMAGED);
+    }
+    return require(verifierService).start(account.id(), table, options, rate);
   }
 
   @Override
@@ -67,6 +83,6 @@ public final class TableVerify extends JobCommand {
   /** The findings name the keys of items. */
   @Override
   protected Set<Permission> requiredGrants() {
-    return Set.of(Permission.READ_ITEMS);
+    return deleteDamaged ? Permission.ITEM_ACCESS : Set.of(Permission.READ_ITEMS);
   }
 }

@@ -1,6 +1,5 @@
 package io.stillpoint.postgres.database;
 
-import io.stillpoint.api.storage.EntryHeader;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -9,11 +8,12 @@ import java.sql.Statement;
  * Installs the SQL function {@code items('Music')}, which shows a table's items as JSON for manual
  * inspection. Unlike a view, a function does not prevent a relation from being dropped (see
  * docs/decisions/postgres-layout.md). It is not part of the stored format: each server replaces it
- * at startup.
+ * at startup. Only 0.1.0, whose function fails on checksums, cannot, because PostgreSQL does not
+ * let it remove the default of {@code name}.
  */
 final class ItemsFunction {
   private static final String SQL =
-      "CREATE OR REPLACE FUNCTION items(name text, most bigint DEFAULT NULL,"
+      "CREATE OR REPLACE FUNCTION items(name text DEFAULT NULL, most bigint DEFAULT NULL,"
           + " account text DEFAULT '000000000000') RETURNS SETOF json"
           + " LANGUAGE plpgsql STABLE SET search_path FROM CURRENT AS $$\n"
           + "DECLARE id text := (SELECT t.id FROM tables t"
@@ -27,9 +27,11 @@ final class ItemsFunction {
           + "      HINT = 'In a database without the catalog, give the TableId that"
           + " table:describe shows.';\n"
           + "  END IF;\n"
-          + "  RETURN QUERY EXECUTE format('SELECT convert_from(substr(v, "
-          + (EntryHeader.LENGTH + 1)
-          + "), ''UTF8'')::json FROM %I ORDER BY p, t LIMIT $1',"
+          // The JSON follows the header of 9 bytes, unless the engine has put 8 bytes of a checksum
+          // before it and 12 after it. See docs/internals/format.md.
+          + "  RETURN QUERY EXECUTE format('SELECT convert_from(CASE substr(v, 10, 1)"
+          + " WHEN ''{'' THEN substr(v, 10) ELSE substr(v, 18, length(v) - 29) END"
+          + ", ''UTF8'')::json FROM %I ORDER BY p, t LIMIT $1',"
           + " 't_' || replace(id, '-', '') || '_items') USING most;\n"
           + "END $$";
 

@@ -123,6 +123,8 @@ public record BackupJob(
     ARCHIVE,
     /** Present if a verification repairs derived entries. */
     REPAIR,
+    /** Present if a verification deletes damaged items. */
+    DELETE_DAMAGED,
     /** The home instance's timeline on which the job was accepted. */
     TIMELINE,
     /** The deployment that has accepted an export. */

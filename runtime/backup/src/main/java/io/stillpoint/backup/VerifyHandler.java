@@ -170,7 +170,12 @@ final class VerifyHandler extends BackupJobHandler {
               ? new ArchiveCheck(
                   context.host().changeLogs(), context.stores().store(), archives, total, result)
               : new TableCheck(
-                  job().table(), job().get(Parameter.REPAIR) != null, result, position);
+                  job().table(),
+                  new TableCheck.Remedies(
+                      job().get(Parameter.REPAIR) != null,
+                      job().get(Parameter.DELETE_DAMAGED) != null),
+                  result,
+                  position);
     }
     return check;
   }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,7 +82,7 @@ class RevivedJobTest {
     server.createTable("Slow", 100, 1);
     String id =
         new VerificationAdmin(server.service, server.engine.host)
-            .start(TestEngine.ACCOUNT, "Slow", false, false, 1);
+            .start(TestEngine.ACCOUNT, "Slow", Set.of(), 1);
     home.dump(server.engine);
     TestDeployment deployment = server.engine.deployment;
     var recover =
@@ -148,7 +149,7 @@ class RevivedJobTest {
   void startsAVerificationAgain() {
     server.createTable("Slow", 20, 1);
     VerificationAdmin verifier = new VerificationAdmin(server.service, server.engine.host);
-    String id = verifier.start(TestEngine.ACCOUNT, "Slow", false, false, 1);
+    String id = verifier.start(TestEngine.ACCOUNT, "Slow", Set.of(), 1);
     Waits.await(
         "an item is verified",
         () -> server.service.jobs().find(id).orElseThrow().report().progress().done() > 0);

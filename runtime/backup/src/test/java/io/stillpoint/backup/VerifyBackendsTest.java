@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Repeats the main scenarios of {@link VerifyTest} on the other backends. */
 @Tag("OPS-12")
+@Tag("OPS-28")
 @Tag("backends")
 class VerifyBackendsTest extends VerifyFixture {
   @ParameterizedTest(name = "planted={0}")
@@ -63,6 +64,7 @@ class VerifyBackendsTest extends VerifyFixture {
   private void run(StorageEngine storage, String scanOrder, boolean planted) {
     createTable(storage, scanOrder);
     if (planted) {
+      servesNoDamagedValue(100);
       findsAndRepairsPlantedEntries();
     } else {
       raisesNoFalseAlarm(10);

@@ -10,17 +10,23 @@ import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.backup.admin.TableVerifier.Option;
 import io.stillpoint.backup.admin.TableVerifier.Scope;
 import io.stillpoint.backup.admin.TableVerifier.Summary;
 import io.stillpoint.backup.monitor.VerificationAdmin;
 import io.stillpoint.engine.admin.Metric;
+import io.stillpoint.engine.backend.InstanceQuarantine;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.item.write.MaintenanceWrites;
 import io.stillpoint.engine.item.write.WriteContributors;
@@ -30,16 +36,21 @@ import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.protocol.model.StoredItem;
+import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.felix.hc.api.Result;
 
@@ -49,21 +60,29 @@ abstract class VerifyFixture extends BackupFixture {
   static final int ITEMS = 12;
   static final int INDEX = Spaces.FIRST_INDEX;
   static final int EXPIRY = INDEX + 1;
+  static final String DAMAGED =
+      "InternalServerError: Stored data that the request needs is damaged. The operator can find it with health:check. See the server log.";
 
   /** Runs before each read of the table, with the number of the space. */
   volatile IntConsumer beforeRead = space -> {};
 
+  volatile Consumer<RangeRequest> beforeRange = request -> {};
   volatile Consumer<Batch> beforeCommit = batch -> {};
+
+  /** The backend itself, which neither adds nor checks the engine's checksums. */
+  private StorageEngine unguarded;
 
   private final AtomicBoolean inHook = new AtomicBoolean();
 
   void createTable(StorageEngine storage, String scanOrder) {
+    unguarded = storage;
     TestBackend far =
         backend
             .decorate(unused -> storage)
             .around(
                 "range",
                 (arguments, real) -> {
+                  beforeRange.accept((RangeRequest) arguments[0]);
                   int space = ((RangeRequest) arguments[0]).space();
                   if ((space == Spaces.ITEMS || space == INDEX)
                       && inHook.compareAndSet(false, true)) {
@@ -192,6 +211,77 @@ abstract class VerifyFixture extends BackupFixture {
     assertEquals(List.of(), verify(false, false));
   }
 
+  /** Damages one item or index entry after another, and reads it in every way. */
+  void servesNoDamagedValue(int rounds) {
+    long seed = Long.getLong("stillpoint.seed", System.nanoTime());
+    System.out.println("seed " + seed);
+    Random random = new Random(seed);
+    for (int round = 0; round < rounds; round++) {
+      int item = random.nextInt(ITEMS);
+      int space = random.nextBoolean() ? Spaces.ITEMS : INDEX;
+      EntryKey key = space == INDEX ? derived(INDEX, item).key() : key(item);
+      Bytes intact = damage(space, item, key, value -> damaged(value, random));
+      for (List<String> request : readsOf(space, "{'k':{'N':'" + item + "'}}")) {
+        assertEquals(DAMAGED, server.client.fails(request.get(0), request.get(1)), request.get(0));
+      }
+      get((item + 1) % ITEMS);
+      damage(space, item, key, value -> intact);
+      get(item);
+    }
+    assertEquals(List.of(), server.engine.deployment.get(InstanceQuarantine.class).list());
+  }
+
+  private static Bytes damaged(Bytes value, Random random) {
+    if (random.nextInt(4) == 0) {
+      return value.slice(0, random.nextInt(value.length()));
+    }
+    byte[] changed = value.array().clone();
+    random
+        .ints(0, changed.length)
+        .distinct()
+        .limit(random.nextInt(1, 9))
+        .forEach(at -> changed[at] ^= (byte) random.nextInt(1, 256));
+    return Bytes.wrap(changed);
+  }
+
+  private static List<List<String>> readsOf(int space, String key) {
+    String byKey = "{'TableName':'Far','Key':" + key;
+    return space == INDEX
+        ? List.of(
+            List.of("Scan", "{'TableName':'Far','IndexName':'byG'}"),
+            List.of(
+                "Query",
+                "{'TableName':'Far','IndexName':'byG','KeyConditionExpression':'g = :g','ExpressionAttributeValues':{':g':{'S':'a'}}}"))
+        : List.of(
+            List.of("GetItem", byKey + "}"),
+            List.of("Scan", "{'TableName':'Far'}"),
+            List.of("BatchGetItem", "{'RequestItems':{'Far':{'Keys':[" + key + "]}}}"),
+            List.of("TransactGetItems", "{'TransactItems':[{'Get':" + byKey + "}}]}"),
+            List.of("UpdateItem", byKey + ",'UpdateExpression':'REMOVE x'}"),
+            List.of("DeleteItem", byKey + ",'ReturnValues':'ALL_OLD'}"));
+  }
+
+  /** Changes a stored value behind the engine's back, and returns what it was. */
+  Bytes damage(int space, int owner, EntryKey key, UnaryOperator<Bytes> change) {
+    TableRevision table = data().copy().stored().at();
+    List<ReadKey> address = List.of(new ReadKey(table.table(), space, key));
+    Entry found =
+        Stages.await(unguarded.read(List.of(table), address, true, TestEngine.deadline())).get(0);
+    Change put =
+        Change.put(table.table(), space, key, Expectation.any(), change.apply(found.value()));
+    // An ID of another process, as old damage has.
+    WriteId id = new WriteId(0, ThreadLocalRandom.current().nextLong());
+    Batch batch = new Batch(id, List.of(table), List.of(put.ownedBy(key(owner))));
+    assertEquals(
+        CommitOutcome.Applied.WITHOUT_OLD,
+        Stages.await(unguarded.commit(batch, TestEngine.deadline())));
+    return found.value();
+  }
+
+  String get(int key) {
+    return server.client.ok("GetItem", "{'TableName':'Far','Key':{'k':{'N':'" + key + "'}}}");
+  }
+
   void assertWarns(int mismatches) {
     Result health = admin().execute();
     assertEquals(Result.Status.WARN, health.getStatus());
@@ -216,8 +306,14 @@ abstract class VerifyFixture extends BackupFixture {
 
   /** Verifies the table, and returns the sorted findings. */
   List<String> verify(boolean archive, boolean repair) {
-    return finish(admin().start(ACCOUNT, TABLE, archive, repair, 0)).stream()
-        .filter(last -> archive || last.scope() == Scope.TABLE)
+    Set<Option> options = new HashSet<>(archive ? Set.of(Option.ARCHIVE) : Set.of());
+    options.addAll(repair ? Set.of(Option.REPAIR) : Set.of());
+    return verify(options);
+  }
+
+  List<String> verify(Set<Option> options) {
+    return finish(admin().start(ACCOUNT, TABLE, options, 0)).stream()
+        .filter(last -> options.contains(Option.ARCHIVE) || last.scope() == Scope.TABLE)
         .flatMap(last -> last.findings().stream())
         .sorted()
         .toList();
@@ -225,7 +321,7 @@ abstract class VerifyFixture extends BackupFixture {
 
   /** Verifies the table, and returns what {@code job:list} says about the completed job. */
   private String jobWarning(boolean archive) {
-    String job = admin().start(ACCOUNT, TABLE, archive, false, 0);
+    String job = admin().start(ACCOUNT, TABLE, archive ? Set.of(Option.ARCHIVE) : Set.of(), 0);
     finish(job);
     return server.service.jobs().find(job).orElseThrow().report().problem().operatorText();
   }

@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -163,7 +164,7 @@ class VerifyTest extends VerifyFixture {
   @Test
   void holdsSlotKeepsRateAndResumesAfterRestart() {
     plant(INDEX, 0, derived(INDEX, 0).key(), null);
-    String id = admin().start(ACCOUNT, TABLE, false, false, 2);
+    String id = admin().start(ACCOUNT, TABLE, Set.of(), 2);
     LongSupplier items =
         () -> server.service.jobs().find(id).orElseThrow().report().progress().done();
     AtomicLong previous = new AtomicLong();

@@ -276,8 +276,6 @@ public final class Database {
         throw new TransientException(withInstanceName(SqliteErrors.describe(e, path)), e);
       }
       throw new InternalException(withInstanceName(SqliteErrors.describe(e, path)), e);
-    } catch (CorruptEntryException e) {
-      throw new InternalException(withInstanceName(Failures.message(e)), e);
     }
   }
 

@@ -2,6 +2,9 @@ package io.stillpoint.sqlite.snapshot;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.storage.Relation;
@@ -14,12 +17,8 @@ import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Queries one space page by page, using keyset pagination.
- *
- * @param table the table name, for error messages
- */
-record PageQuery(String table, Relation relation, PageOrder order) {
+/** Queries one space page by page, using keyset pagination. */
+record PageQuery(TableId table, int space, Relation relation, PageOrder order) {
   /**
    * A page of entries.
    *
@@ -54,9 +53,10 @@ record PageQuery(String table, Relation relation, PageOrder order) {
           return new Page(entries, last, true);
         }
         byte[] key = Rows.bytes(rows, 2);
-        Bytes value = Rows.value(rows, 4, table);
+        EntryKey entryKey = relation.entryKey(key);
+        Bytes value = Rows.value(rows, 4, new ReadKey(table, space, entryKey));
         last = new PageOrder.Position(Bytes.wrap(key), rows.getLong(1));
-        entries.add(new Entry(relation.entryKey(key), WriteId.of(Rows.bytes(rows, 3)), value));
+        entries.add(new Entry(entryKey, WriteId.of(Rows.bytes(rows, 3)), value));
         bytes += key.length + value.length();
       }
     }

@@ -28,7 +28,7 @@ final class SqliteSnapshot extends PagedSnapshot {
     Relation relation = row.relation(space);
     PageOrder order = !anyOrder && isKeyOrdered(space, relation) ? PageOrder.KEY : PageOrder.ROWID;
     return new SqlitePageReader(
-        view, new PageQuery(row.table().name(), relation, order), bounds, steps, name());
+        view, new PageQuery(row.table().id(), space, relation, order), bounds, steps, name());
   }
 
   private boolean isKeyOrdered(int space, Relation relation) {

@@ -37,7 +37,7 @@ final class PointReads {
       throws SQLException {
     TableRow row = row(table);
     try {
-      return readOne(connection, table, row, row.relation(key.space()), key.key());
+      return readOne(connection, table, row, key);
     } catch (SQLException e) {
       // A concurrent delete or alter may have dropped the relation before the cached catalog showed
       // it. Report that as a stale revision, not as a SQLite error.
@@ -47,8 +47,10 @@ final class PointReads {
   }
 
   private static @Nullable Entry readOne(
-      Connection connection, TableRevision table, TableRow row, Relation relation, EntryKey key)
+      Connection connection, TableRevision table, TableRow row, ReadKey address)
       throws SQLException {
+    Relation relation = row.relation(address.space());
+    EntryKey key = address.key();
     PreparedStatement select =
         connection.prepare(
             "SELECT t.revision, t.state, e.w, e.h, e.v FROM tables t LEFT JOIN "
@@ -61,7 +63,7 @@ final class PointReads {
       byte[] writeId = rows.getBytes(3);
       return writeId == null
           ? null
-          : new Entry(key, WriteId.of(writeId), Rows.value(rows, 4, row.table().name()));
+          : new Entry(key, WriteId.of(writeId), Rows.value(rows, 4, address));
     }
   }
 
@@ -122,7 +124,10 @@ final class PointReads {
     select.setBytes(1, relation.key(key));
     try (ResultSet rows = select.executeQuery()) {
       return rows.next()
-          ? new Entry(key, WriteId.of(rows.getBytes(1)), Rows.value(rows, 2, row.table().name()))
+          ? new Entry(
+              key,
+              WriteId.of(rows.getBytes(1)),
+              Rows.value(rows, 2, new ReadKey(row.table().id(), space, key)))
           : null;
     }
   }

@@ -1,6 +1,7 @@
 package io.stillpoint.sqlite.storage;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
@@ -8,6 +9,7 @@ import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
@@ -97,11 +99,17 @@ final class RangeReads {
             switch (request.fetch()) {
               case KEYS -> Bytes.EMPTY;
               case HEADERS -> Rows.header(rows, 3);
-              case VALUES -> Rows.value(rows, 3, row.table().name());
+              case VALUES ->
+                  Rows.value(rows, 3, new ReadKey(row.table().id(), request.space(), key));
             };
         entries.add(new Entry(key, WriteId.of(rows.getBytes(2)), value));
         bytes += (long) key.partition().length() + key.sort().length() + value.length();
       }
+    } catch (DamagedEntryException e) {
+      if (entries.isEmpty()) {
+        throw e;
+      }
+      return new Page(entries, true);
     }
     return new Page(entries, false);
   }

@@ -1,11 +1,12 @@
 package io.stillpoint.sqlite.storage;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.database.Connection;
-import io.stillpoint.sqlite.database.CorruptEntryException;
 import java.nio.ByteBuffer;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -58,14 +59,13 @@ public final class Rows {
    * Reads and verifies a value.
    *
    * @param column the index of {@code h}, which {@code v} must follow directly
-   * @param table the table name, for the error message
-   * @throws CorruptEntryException if the checksum does not match
+   * @throws DamagedEntryException if the checksum does not match
    */
-  public static Bytes value(ResultSet rows, int column, String table) throws SQLException {
+  public static Bytes value(ResultSet rows, int column, ReadKey address) throws SQLException {
     byte[] header = bytes(rows, column);
     byte[] value = bytes(rows, column + 1);
     if (!Arrays.equals(header, header(value))) {
-      throw new CorruptEntryException(table);
+      throw new DamagedEntryException(address);
     }
     return Bytes.wrap(value);
   }

@@ -323,7 +323,12 @@ final class Operator {
         last.table(),
         site.call(
             TableVerifier.class,
-            verifier -> verifier.start(last.account(), last.table(), archive, false, 0)));
+            verifier ->
+                verifier.start(
+                    last.account(),
+                    last.table(),
+                    archive ? Set.of(TableVerifier.Option.ARCHIVE) : Set.of(),
+                    0)));
   }
 
   private void checkWork() {

@@ -12,6 +12,7 @@ import io.stillpoint.simulator.world.Instance;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -169,13 +170,19 @@ record TableCommands(Simulation simulation, Site site) {
   /** The audit requires that it finds nothing. */
   Reply<?> verify(LiveTable table, boolean repair) {
     boolean archive = table.archived.isPresent();
+    Set<TableVerifier.Option> options = new HashSet<>();
+    if (archive) {
+      options.add(TableVerifier.Option.ARCHIVE);
+    }
+    if (repair) {
+      options.add(TableVerifier.Option.REPAIR);
+    }
     return simulation.command(
         "table:verify " + table + (archive ? " --archive" : "") + (repair ? " --repair" : ""),
         () ->
             site.call(
                 TableVerifier.class,
-                verifier ->
-                    verifier.start(table.name.account(), table.name.name(), archive, repair, 0)));
+                verifier -> verifier.start(table.name.account(), table.name.name(), options, 0)));
   }
 
   /** Notices the tables that have become usable or have gone. */

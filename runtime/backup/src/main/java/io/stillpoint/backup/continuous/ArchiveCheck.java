@@ -114,7 +114,7 @@ public final class ArchiveCheck extends Check {
       if (e.isRetryable()) {
         throw e;
       }
-      report(() -> "Cannot replay the archive: " + e.getMessage(), false);
+      report(() -> "Cannot replay the archive: " + e.getMessage(), Verification.Remedy.NONE);
       return State.DONE;
     }
   }
@@ -315,7 +315,7 @@ public final class ArchiveCheck extends Check {
                       .add(value.get(), value.getInt(), value.getLong()));
       for (Versions key : byKey.values()) {
         if (key.scanned != key.archived && !key.matchesLater) {
-          report(() -> describe(table, key), false);
+          report(() -> describe(table, key), Verification.Remedy.NONE);
         }
       }
       return found;

@@ -2,6 +2,7 @@ package io.stillpoint.backup.continuous;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
@@ -81,6 +82,7 @@ final class ArchivePass {
    */
   private int oldItems;
 
+  private boolean blocked;
   private long nextChunk;
 
   /** The log time, in epoch microseconds, before which the pass has read every record. */
@@ -185,6 +187,11 @@ final class ArchivePass {
     return items.size();
   }
 
+  /** Returns whether the base copy has stopped at a damaged item. */
+  boolean isBlocked() {
+    return blocked;
+  }
+
   /** Returns whether the pass reached the end of the log. */
   boolean isCaughtUp() {
     return caughtUp;
@@ -223,6 +230,9 @@ final class ArchivePass {
       while (!copied && oldItems < maxItems && ItemVersion.hasRoom(items) && !until.hasPassed()) {
         copyPage(log, maxItems, started);
       }
+    } catch (DamagedEntryException e) {
+      // The copy waits at the item for an operator. With the log, the previous copy serves on.
+      blocked = true;
     } catch (TransientException e) {
       if (items.isEmpty()) {
         throw e;

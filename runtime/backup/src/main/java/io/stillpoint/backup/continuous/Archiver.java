@@ -436,7 +436,9 @@ final class Archiver implements TablePoller.Task {
     if (idle && isComplete(next.archive(), pass.nextChunk(), seen.copy())) {
       complete = new Complete(next.archive(), seen.copy());
     }
-    return state.archive().newest().isCopying() ? baseCopyRate.delay() : INTERVAL;
+    return state.archive().newest().isCopying() && !pass.isBlocked()
+        ? baseCopyRate.delay()
+        : INTERVAL;
   }
 
   /** Only the operator can know whether the clock had drifted before the fault's recorded start. */

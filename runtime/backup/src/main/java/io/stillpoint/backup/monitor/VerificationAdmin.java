@@ -25,9 +25,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -47,7 +49,7 @@ public final class VerificationAdmin implements TableVerifier, MetricSource, Hea
   }
 
   @Override
-  public String start(String account, String table, boolean archive, boolean repair, long rate) {
+  public String start(String account, String table, Set<Option> options, long rate) {
     if (rate < 0) {
       throw new AdminException("The rate must not be negative.");
     }
@@ -58,7 +60,7 @@ public final class VerificationAdmin implements TableVerifier, MetricSource, Hea
               service.findSource(
                   TableRef.of(table),
                   CallContext.forBackground(account, TableData.defaultDeadline()));
-          if (archive && !ChangeLogSettings.of(found).hasRecovery()) {
+          if (options.contains(Option.ARCHIVE) && !ChangeLogSettings.of(found).hasRecovery()) {
             throw new AdminException(
                 "Table '" + table + "' has no archive: its point-in-time recovery is disabled.");
           }
@@ -66,11 +68,21 @@ public final class VerificationAdmin implements TableVerifier, MetricSource, Hea
               .start(
                   service
                       .newJob(Kind.VERIFY, found)
-                      .with(Parameter.ARCHIVE, archive ? "true" : null)
-                      .with(Parameter.REPAIR, repair ? "true" : null)
+                      .with(Parameter.ARCHIVE, flag(options, Option.ARCHIVE))
+                      .with(Parameter.REPAIR, flag(options, Option.REPAIR))
+                      .with(Parameter.DELETE_DAMAGED, flag(options, Option.DELETE_DAMAGED))
                       .with(Parameter.RATE, rate == 0 ? null : Long.toString(rate)))
               .id();
         });
+  }
+
+  private static @Nullable String flag(Set<Option> options, Option option) {
+    return options.contains(option) ? "true" : null;
+  }
+
+  @Override
+  public void discardChangeLog(String account, String table) {
+    AdminErrors.translate("table:list", () -> host.changeLogs().erase(account, TableRef.of(table)));
   }
 
   @Override

@@ -61,7 +61,7 @@ public abstract class Check implements AutoCloseable {
     return from == null ? 0 : entriesInSpace;
   }
 
-  /** Reads the next page. An entry that fails the backend's checksum has an empty value. */
+  /** Reads the next page. An entry that fails its checksum has an empty value. */
   protected final Page read(TableData data, int space, int limit) {
     Page page = data.salvagedPage(space, from, limit);
     entriesRead += page.entries().size();
@@ -77,8 +77,8 @@ public abstract class Check implements AutoCloseable {
     }
   }
 
-  protected final void report(Supplier<String> finding, boolean repaired) {
-    result = result.with(finding, repaired);
+  protected final void report(Supplier<String> finding, Verification.Remedy remedy) {
+    result = result.with(finding, remedy);
   }
 
   /** Formats an item's key as DynamoDB JSON, or in hexadecimal if it is damaged. */

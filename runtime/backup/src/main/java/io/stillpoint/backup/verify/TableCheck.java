@@ -1,13 +1,17 @@
 package io.stillpoint.backup.verify;
 
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.backup.verify.DerivedSpace.Mismatch;
 import io.stillpoint.backup.verify.DerivedSpace.Suspect;
+import io.stillpoint.backup.verify.Verification.Remedy;
 import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.entry.ItemEntry;
@@ -37,6 +41,9 @@ public final class TableCheck extends Check {
   /** Bounds the lookups and the derived entries of one page. */
   private static final int EXAMINED_ENTRIES = 500;
 
+  /** What the check may change. */
+  public record Remedies(boolean repairEntries, boolean deleteDamagedItems) {}
+
   private sealed interface Pass {
     record Summing(BucketSums sums) implements Pass {}
 
@@ -47,7 +54,7 @@ public final class TableCheck extends Check {
   /** The derived spaces that were complete when the job was requested. */
   private final List<Integer> spaces;
 
-  private final boolean repair;
+  private final Remedies remedies;
   private Pass pass = new Pass.Examining(item -> true);
 
   /** The space that the pass is scanning. */
@@ -59,9 +66,12 @@ public final class TableCheck extends Check {
    * @param position null to start
    */
   public TableCheck(
-      TableDefinition table, boolean repair, Verification result, @Nullable ScanPosition position) {
+      TableDefinition table,
+      Remedies remedies,
+      Verification result,
+      @Nullable ScanPosition position) {
     super(position == null ? result.withItems(0) : result);
-    this.repair = repair;
+    this.remedies = remedies;
     spaces = WriteContributors.completeSpaces(table);
     if (position != null) {
       space = position.space();
@@ -177,7 +187,7 @@ public final class TableCheck extends Check {
     for (Entry entry : page.entries()) {
       boolean isDoubtful = doubtful.contains(entry);
       if (isDoubtful && space == Spaces.ITEMS) {
-        confirmItem(data.copy().definition(), derived, entry);
+        confirmItem(data, derived, entry);
       } else if (isDoubtful) {
         confirm(new DerivedSpace(data, space), new Suspect(owner(data, entry), entry.key()));
       }
@@ -208,9 +218,14 @@ public final class TableCheck extends Check {
   }
 
   /** Reports a damaged item, or else each entry that is missing or stale for an item. */
-  private void confirmItem(TableDefinition table, List<DerivedSpace> derived, Entry item) {
+  private void confirmItem(TableData data, List<DerivedSpace> derived, Entry item) {
+    TableDefinition table = data.copy().definition();
     if (!isIntact(table, item)) {
-      report(() -> "Damaged item: " + format(table, item.key()), false);
+      // Each deleted item is named, which also limits what a backend that misreads all can cost.
+      boolean deleted = remedies.deleteDamagedItems() && result.hasRoom() && delete(data, item);
+      report(
+          () -> "Damaged item: " + format(table, item.key()),
+          deleted ? Remedy.DELETED : Remedy.NONE);
       return;
     }
     for (DerivedSpace each : derived) {
@@ -222,15 +237,31 @@ public final class TableCheck extends Check {
 
   /** Reports a derived entry if it really is wrong, after repairing it if that was requested. */
   private void confirm(DerivedSpace derived, Suspect suspect) {
-    Optional<Mismatch> mismatch = derived.confirm(suspect, repair);
+    Optional<Mismatch> mismatch = derived.confirm(suspect, remedies.repairEntries());
     if (mismatch.isPresent()) {
       TableDefinition table = derived.data().copy().definition();
       String item =
           suspect.owner().equals(suspect.key()) ? "no item" : format(table, suspect.owner());
       String finding =
           mismatch.get().kind().adjective() + " entry in " + derived.name() + ": " + item;
-      report(() -> finding, mismatch.get().repaired());
+      report(() -> finding, mismatch.get().repaired() ? Remedy.REPAIRED : Remedy.NONE);
     }
+  }
+
+  /** Reads an item again, because a salvaged one also looks damaged after any other failure. */
+  private static boolean delete(TableData data, Entry item) {
+    TableDefinition table = data.copy().definition();
+    try {
+      List<Entry> found = new ArrayList<>();
+      data.lookUp(Spaces.ITEMS, List.of(item.key()), (entry, i) -> found.add(entry));
+      if (found.get(0) == null || isIntact(table, found.get(0))) {
+        return false;
+      }
+    } catch (DamagedEntryException confirmed) {
+      // Delete it.
+    }
+    return data.commitAtomically(
+        List.of(Change.delete(table.id(), Spaces.ITEMS, item.key(), Expectation.unchanged(item))));
   }
 
   /** Returns the key of the item that a scanned entry belongs to. */

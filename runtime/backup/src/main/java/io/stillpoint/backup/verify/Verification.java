@@ -46,6 +46,19 @@ public record Verification(
 
   public static final RecordCodec<Verification> CODEC = RecordCodec.json("verification", LAYOUT);
 
+  /** What has been done about a mismatch. */
+  public enum Remedy {
+    NONE(""),
+    REPAIRED(" (repaired)"),
+    DELETED(" (deleted)");
+
+    private final String suffix;
+
+    Remedy(String suffix) {
+      this.suffix = suffix;
+    }
+  }
+
   public static Verification start(TableId table, boolean archive, Instant now) {
     return new Verification(table, archive, now, 0, 0, 0, List.of());
   }
@@ -59,13 +72,19 @@ public record Verification(
     return new Verification(table, archive, time, count, mismatches, repaired, findings);
   }
 
+  /** Returns whether the next mismatch will be described. */
+  boolean hasRoom() {
+    return findings.size() < MAX_FINDINGS
+        && findings.stream().mapToInt(String::length).sum() < MAX_CHARACTERS;
+  }
+
   /** Counts a mismatch, and describes it if there is room. */
-  Verification with(Supplier<String> finding, boolean isRepaired) {
+  Verification with(Supplier<String> finding, Remedy remedy) {
     List<String> all = new ArrayList<>(findings);
-    if (all.size() < MAX_FINDINGS && all.stream().mapToInt(String::length).sum() < MAX_CHARACTERS) {
-      all.add(finding.get() + (isRepaired ? " (repaired)" : ""));
+    if (hasRoom()) {
+      all.add(finding.get() + remedy.suffix);
     }
-    return new Verification(
-        table, archive, time, items, mismatches + 1, repaired + (isRepaired ? 1 : 0), all);
+    long remedied = repaired + (remedy == Remedy.NONE ? 0 : 1);
+    return new Verification(table, archive, time, items, mismatches + 1, remedied, all);
   }
 }

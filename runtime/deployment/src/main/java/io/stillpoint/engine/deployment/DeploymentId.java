@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.deployment.KnownDatabases.Binding;
+import io.stillpoint.format.table.DataFormat;
 import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -67,6 +68,23 @@ public final class DeploymentId {
     try (Lease<CoordinationStore> store = metadata.lease();
         Lease<StorageEngine> home = backends.lease(metadata.home())) {
       return databases.adoptHome(home, store.service(), deadline);
+    }
+  }
+
+  /** Returns the format in the metadata store, which this server may not have noticed yet. */
+  public DataFormat storedFormat(Deadline deadline) {
+    try (Lease<CoordinationStore> store = metadata.lease()) {
+      return StoreIdentity.read(store.service(), deadline)
+          .orElseThrow(StoreIdentity::missing)
+          .format();
+    }
+  }
+
+  /** Lets the servers write the latest formats, for good. No earlier version may be running. */
+  public void raiseFormat(Deadline deadline) {
+    try (Lease<CoordinationStore> store = metadata.lease()) {
+      databases.raiseFormat(
+          StoreIdentity.update(store.service(), old -> old.raisedTo(DataFormat.LATEST), deadline));
     }
   }
 

@@ -235,7 +235,9 @@ public final class InstanceVerifier {
       return true;
     } catch (UnreadableRecordException e) {
       String reason =
-          "The metadata store on the instance '%s' is damaged, or another build of Stillpoint has written it. Restore it, or export its tables with that build. %s";
+          e.unsupportedFormat().filter(format -> !format.isEarlier()).isPresent()
+              ? "The deployment of the instance '%s' has been upgraded. %s"
+              : "The metadata store on the instance '%s' is damaged, or another build of Stillpoint has written it. Restore it, or export its tables with that build. %s";
       admission.reject(lease, reason.formatted(name, e.getMessage()));
       return false;
     } catch (ServiceException e) {
@@ -315,12 +317,14 @@ public final class InstanceVerifier {
         new Subject(instance, location.isEmpty() ? "the new database" : location, ""));
   }
 
-  /** Notices what other servers have done: moved or detached the store, or placed tables. */
+  /**
+   * Notices what other servers have done: moved or detached the store, finalized an upgrade, or
+   * placed tables.
+   */
   public void refresh(Deadline deadline) {
-
     try (Lease<CoordinationStore> store = metadata.lease()) {
       MoveMarker.read(store.service(), deadline).ifPresent(marker -> homeLocator.doubt());
-      if (hasAnotherId(store.service(), deadline)) {
+      if (needsAdmission(store.service(), deadline)) {
         admission.reconsider(metadata.home());
         return;
       }
@@ -329,11 +333,23 @@ public final class InstanceVerifier {
   }
 
   /** A bound server's store that has no ID may be in the middle of a restore, and is left alone. */
-  private boolean hasAnotherId(CoordinationStore store, Deadline deadline) {
+  private boolean needsAdmission(CoordinationStore store, Deadline deadline) {
     StoreIdentity last = databases.lastStore().orElse(null);
-    return last != null
-        && StoreIdentity.read(store, deadline)
-            .map(found -> !found.deployment().equals(last.deployment()))
-            .orElse(!databases.isBound());
+    if (last == null) {
+      return false;
+    }
+    Optional<StoreIdentity> found;
+    try {
+      found = StoreIdentity.read(store, deadline);
+    } catch (UnreadableRecordException e) {
+      // An upgrade was finalized without this server.
+      return e.unsupportedFormat().isPresent();
+    }
+    found.ifPresent(databases::raiseFormat);
+    return found
+        .map(
+            id ->
+                !id.deployment().equals(last.deployment()) || !id.format().includes(last.format()))
+        .orElse(!databases.isBound());
   }
 }

@@ -11,10 +11,12 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backend.settings.DataFormatSource;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.deployment.ownership.Observation.Contents;
 import io.stillpoint.engine.deployment.ownership.Observation.Kinship;
 import io.stillpoint.engine.deployment.timeline.InstanceRecord;
+import io.stillpoint.format.table.DataFormat;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -81,7 +83,7 @@ public final class KnownDatabases {
             fields ->
                 new Facts(
                     fields.optional("home", TEXT, Facts::home),
-                    fields.optional("store", objectOf(StoreIdentity.LAYOUT), Facts::store),
+                    fields.optional("store", objectOf(StoreIdentity.REMEMBERED), Facts::store),
                     fields.required("locations", mapOf(TEXT), Facts::locations),
                     fields.required("used", setOf(TEXT), Facts::used)));
 
@@ -110,6 +112,7 @@ public final class KnownDatabases {
       RecordCodec.json("doubt", fields -> fields.required("possibleClone", BOOLEAN, flag -> flag));
 
   private final LocalState state;
+  private final DataFormatSource format;
   private final LocalState.Section<Set<String>> formerIds;
   private final LocalState.Section<Facts> saved;
   private final Map<String, LocalState.Section<Optional<InstanceRecord>>> witnesses =
@@ -130,10 +133,12 @@ public final class KnownDatabases {
   private final AtomicLong placements = new AtomicLong();
 
   @Activate
-  public KnownDatabases(@Reference LocalState state) {
+  public KnownDatabases(@Reference LocalState state, @Reference DataFormatSource format) {
+    this.format = format;
     this.state = state;
     saved = state.section("databases", Facts.CODEC, new Facts(null, null, Map.of(), Set.of()));
     facts = saved.get();
+    lastStore().map(StoreIdentity::format).ifPresent(format::set);
     formerIds = state.section("formerDeployments", FORMER_IDS, Set.of());
     doubt = state.section("doubt", DOUBT, false);
   }
@@ -261,10 +266,32 @@ public final class KnownDatabases {
     if (doubt.get() && lastSeen(instance).isPresent()) {
       doubt.setWithoutSync(false);
     }
-    Facts next = new Facts(instance, store, facts.locations(), facts.used());
+    Facts next =
+        new Facts(
+            instance,
+            store.raisedTo(formatOf(store.deployment())),
+            facts.locations(),
+            facts.used());
     save(
         isBound() ? next.withUsed(Stream.concat(next.used().stream(), Stream.of(instance))) : next);
     homeVerified = true;
+  }
+
+  /** Records that an upgrade was finalized, unless the server has left that deployment since. */
+  synchronized void raiseFormat(StoreIdentity found) {
+    lastStore()
+        .filter(last -> last.deployment().equals(found.deployment()))
+        .filter(last -> !last.format().includes(found.format()))
+        .map(last -> last.raisedTo(found.format()))
+        .ifPresent(next -> save(new Facts(facts.home(), next, facts.locations(), facts.used())));
+  }
+
+  /** Returns the latest format that this server has seen in a deployment. */
+  private DataFormat formatOf(String deployment) {
+    return lastStore()
+        .filter(last -> last.deployment().equals(deployment))
+        .map(StoreIdentity::format)
+        .orElse(DataFormat.ORIGINAL);
   }
 
   /** The save of the new ID syncs this too. */
@@ -317,6 +344,7 @@ public final class KnownDatabases {
 
   private void save(Facts next) {
     facts = next;
+    lastStore().map(StoreIdentity::format).ifPresent(format::set);
     try {
       saved.set(next.withUsed(next.used().stream().filter(next.locations()::containsKey)));
     } catch (AdminException e) {

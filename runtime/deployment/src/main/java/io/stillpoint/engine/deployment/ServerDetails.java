@@ -2,6 +2,7 @@ package io.stillpoint.engine.deployment;
 
 import static io.stillpoint.engine.codec.FieldType.BOOLEAN;
 import static io.stillpoint.engine.codec.FieldType.DOUBLE;
+import static io.stillpoint.engine.codec.FieldType.INT;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.listOf;
 import static io.stillpoint.engine.codec.FieldType.mapOf;
@@ -11,13 +12,17 @@ import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.admin.Servers.Finding;
 import io.stillpoint.engine.admin.Usage.Traffic;
 import io.stillpoint.engine.codec.Layout;
+import io.stillpoint.format.table.DataFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a server's report that {@code server:list} shows.
  *
  * @param address the URL on which the endpoint listens; empty if it does not
+ * @param dataFormat the number of the latest {@link DataFormat} that it can read
  * @param bundles the version of each bundle, by symbolic name
  * @param health the name of the server's overall health status
  * @param masterKeys the fingerprints of the master keys that it can read
@@ -26,6 +31,7 @@ public record ServerDetails(
     String host,
     String address,
     String version,
+    int dataFormat,
     Map<String, String> bundles,
     String health,
     List<String> masterKeys,
@@ -65,8 +71,15 @@ public record ServerDetails(
               fields.required("host", TEXT, ServerDetails::host),
               fields.required("address", TEXT, ServerDetails::address),
               fields.required("version", TEXT, ServerDetails::version),
+              Objects.requireNonNullElse(
+                  fields.optional("dataFormat", INT, ServerDetails::laterFormat),
+                  DataFormat.ORIGINAL.number()),
               fields.required("bundles", mapOf(TEXT), ServerDetails::bundles),
               fields.required("health", TEXT, ServerDetails::health),
               fields.required("masterKeys", listOf(TEXT), ServerDetails::masterKeys),
               fields.required("activity", objectOf(ACTIVITY), ServerDetails::activity));
+
+  private @Nullable Integer laterFormat() {
+    return dataFormat == DataFormat.ORIGINAL.number() ? null : dataFormat;
+  }
 }

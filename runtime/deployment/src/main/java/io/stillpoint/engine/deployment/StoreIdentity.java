@@ -1,5 +1,6 @@
 package io.stillpoint.engine.deployment;
 
+import static io.stillpoint.engine.codec.FieldType.INT;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.listOf;
 import static io.stillpoint.engine.codec.FieldType.mapOf;
@@ -10,8 +11,10 @@ import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.codec.Fields;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.format.table.DataFormat;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import java.util.Collection;
@@ -31,6 +34,8 @@ import java.util.stream.Stream;
  * <p>{@link StorageEngine#join} binds a database to a deployment ID for good. A deployment that
  * takes databases over from another therefore lists the IDs that they carry.
  *
+ * @param format what the deployment's servers may write. It is also this row's format number, so a
+ *     server that does not know it refuses the store before it writes anything
  * @param deployment the deployment ID
  * @param moves a nonce for each move of the store, oldest first. A counter would not do, because it
  *     repeats after an aborted move or a restore
@@ -39,20 +44,45 @@ import java.util.stream.Stream;
  *     home's database carries is under the home's name, and each other is its own key
  */
 record StoreIdentity(
-    String deployment, List<String> moves, Set<String> inherited, Map<String, String> detached) {
+    DataFormat format,
+    String deployment,
+    List<String> moves,
+    Set<String> inherited,
+    Map<String, String> detached) {
   static final MetadataCollection COLLECTION = MetadataCollection.STORE;
   static final String KEY = "id";
 
-  static final Layout<StoreIdentity> LAYOUT =
+  static final RecordCodec<StoreIdentity> CODEC =
+      RecordCodec.json(
+          "deployment ID",
+          fields ->
+              withFormat(
+                  fields,
+                  DataFormat.of(fields.required("format", INT, store -> store.format().number()))));
+
+  /**
+   * The layout in a server's state file. With another {@code format}, 0.1.0 would call that file
+   * damaged, and offer to discard it.
+   */
+  static final Layout<StoreIdentity> REMEMBERED =
       fields -> {
         fields.format("format", 1);
-        return new StoreIdentity(
-            fields.required("deployment", TEXT, StoreIdentity::deployment),
-            fields.required("moves", listOf(TEXT), StoreIdentity::moves),
-            fields.required("inherited", setOf(TEXT), StoreIdentity::inherited),
-            fields.required("detached", mapOf(TEXT), StoreIdentity::detached));
+        Integer number =
+            fields.optional(
+                "dataFormat",
+                INT,
+                store -> store.format() == DataFormat.ORIGINAL ? null : store.format().number());
+        return withFormat(fields, number == null ? DataFormat.ORIGINAL : DataFormat.of(number));
       };
-  static final RecordCodec<StoreIdentity> CODEC = RecordCodec.json("deployment ID", LAYOUT);
+
+  private static StoreIdentity withFormat(Fields<StoreIdentity> fields, DataFormat format) {
+    return new StoreIdentity(
+        format,
+        fields.required("deployment", TEXT, StoreIdentity::deployment),
+        fields.required("moves", listOf(TEXT), StoreIdentity::moves),
+        fields.required("inherited", setOf(TEXT), StoreIdentity::inherited),
+        fields.required("detached", mapOf(TEXT), StoreIdentity::detached));
+  }
 
   /** Returns empty if no server has used the store as its metadata store. */
   static Optional<StoreIdentity> read(CoordinationStore store, Deadline deadline) {
@@ -62,7 +92,8 @@ record StoreIdentity(
   /**
    * Returns the identity of a home's store. A store without one begins a new deployment.
    *
-   * @param previous the store that this server has used before, whose instances a new one inherits
+   * @param previous the store that this server has used before, whose instances and format a new
+   *     one inherits
    */
   static StoreIdentity readOrCreate(
       StorageEngine home,
@@ -71,7 +102,14 @@ record StoreIdentity(
       Deadline deadline) {
     Optional<StoreIdentity> existing = read(store, deadline);
     if (existing.isPresent()) {
-      return existing.get();
+      // A restore of the store does not take the newer formats out of the other instances.
+      StoreIdentity found = existing.get();
+      return previous
+          .filter(
+              last ->
+                  last.deployment.equals(found.deployment) && !found.format.includes(last.format))
+          .map(last -> update(store, stored -> stored.raisedTo(last.format), deadline))
+          .orElse(found);
     }
     String id = random();
     Set<String> inherited = new HashSet<>(Set.of(home.join(id, deadline)));
@@ -83,7 +121,11 @@ record StoreIdentity(
         });
     StoreIdentity created =
         new StoreIdentity(
-            id, List.of(), inherited, previous.map(StoreIdentity::detached).orElse(Map.of()));
+            previous.map(StoreIdentity::format).orElse(DataFormat.LATEST),
+            id,
+            List.of(),
+            inherited,
+            previous.map(StoreIdentity::detached).orElse(Map.of()));
     try {
       Rows.of(store).create(COLLECTION, KEY, CODEC.encode(created), deadline);
       return created;
@@ -140,11 +182,19 @@ record StoreIdentity(
   StoreIdentity asOriginal() {
     Map<String, String> left = new HashMap<>(detached);
     left.put(deployment, deployment);
-    return new StoreIdentity(deployment, moves, inherited, left);
+    return new StoreIdentity(format, deployment, moves, inherited, left);
+  }
+
+  /** Returns this identity with at least the given format. Nothing lowers a format. */
+  StoreIdentity raisedTo(DataFormat least) {
+    return format.includes(least)
+        ? this
+        : new StoreIdentity(least, deployment, moves, inherited, detached);
   }
 
   StoreIdentity afterMove() {
     return new StoreIdentity(
+        format,
         deployment,
         Stream.concat(moves.stream(), Stream.of(random())).toList(),
         inherited,
@@ -158,7 +208,7 @@ record StoreIdentity(
         .flatMap(Collection::stream)
         .forEach(id -> left.put(id, id));
     left.put(home, joined);
-    return new StoreIdentity(random(), moves, Set.of(), left);
+    return new StoreIdentity(format, random(), moves, Set.of(), left);
   }
 
   private static String random() {

@@ -7,6 +7,7 @@ import static io.stillpoint.engine.codec.Golden.day;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.admin.Usage;
+import io.stillpoint.format.table.DataFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +25,7 @@ class DeploymentRowsGoldenTest {
             "h",
             "http://h:8000",
             "0.1.0",
+            1,
             Map.of("a", "1.0", "b", "2.0"),
             "WARN",
             List.of("k1"),
@@ -42,12 +44,22 @@ class DeploymentRowsGoldenTest {
   @Test
   void knownDatabasesWithIdentityOfStore() {
     StoreIdentity store =
-        new StoreIdentity("d2", List.of("m1"), Set.of("d1"), Map.of("main", "d0"));
+        new StoreIdentity(
+            DataFormat.ORIGINAL, "d2", List.of("m1"), Set.of("d1"), Map.of("main", "d0"));
     assertSameBytes(
         "known-databases.json",
         new KnownDatabases.Facts("main", store, Map.of("main", "db"), Set.of("main")),
         KnownDatabases.Facts.CODEC::decode,
         KnownDatabases.Facts.CODEC::encode);
+  }
+
+  @Test
+  void identityOfStoreHasNumberOfDataFormat() {
+    StoreIdentity store =
+        new StoreIdentity(DataFormat.ORIGINAL, "d", List.of(), Set.of(), Map.of());
+    assertSameBytes("store-identity-1.json", store, StoreIdentity.CODEC);
+    assertSameBytes(
+        "store-identity-2.json", store.raisedTo(DataFormat.CHECKSUMS), StoreIdentity.CODEC);
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.stillpoint.engine.admin.Jobs;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * Verifies tables while they serve. Methods block and throw {@link AdminException}. Thread-safe.
@@ -21,6 +22,16 @@ public interface TableVerifier {
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
+  }
+
+  /** What a verification does besides comparing a table's items with their derived entries. */
+  enum Option {
+    /** Compares the table with its recovery archive too. */
+    ARCHIVE,
+    /** Rewrites wrong derived entries. */
+    REPAIR,
+    /** Deletes the damaged items that it names, without change records. */
+    DELETE_DAMAGED
   }
 
   /**
@@ -48,11 +59,15 @@ public interface TableVerifier {
   /**
    * Starts a verification, and returns the ID of its job for {@link Jobs}.
    *
-   * @param archive whether to compare the table with its recovery archive too
-   * @param repair whether to rewrite wrong derived entries
    * @param rate in entries per second; 0 selects the configured limit
    */
-  String start(String account, String table, boolean archive, boolean repair, long rate);
+  String start(String account, String table, Set<Option> options, long rate);
+
+  /**
+   * Deletes a table's change log, with the records of its disabled streams. Fails while a stream,
+   * point-in-time recovery, a backup or a swap uses the log. Repeat it after an interruption.
+   */
+  void discardChangeLog(String account, String table);
 
   /** Returns the last results of the existing tables of all accounts, ordered by table name. */
   List<Summary> list();

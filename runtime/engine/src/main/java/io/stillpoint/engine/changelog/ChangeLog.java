@@ -27,6 +27,7 @@ import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.protocol.error.ClientMessages;
+import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ public record ChangeLog(
     HeadLocator locator,
     @Nullable TableRevision holder) {
   private static final long BYTES_PER_READ = 512 << 10;
+  private static final int ERASED_PER_COMMIT = 100;
 
   public ChangeLog(TableHandle table, StorageEngine storage, Supplier<Deadline> deadlines) {
     this(table, storage, deadlines, new HeadLocator(), null);
@@ -130,6 +132,10 @@ public record ChangeLog(
       } else {
         high = probe;
       }
+    }
+    if (low > head.first()) {
+      // No checksum covers a header alone. This chunk's time is what rules out the earlier ones.
+      chunks(low - 1, low);
     }
     return low;
   }
@@ -243,6 +249,48 @@ public record ChangeLog(
       head();
       return Optional.empty();
     }
+    return Optional.of(store(settings));
+  }
+
+  /** Removes the settings, which ends the work on the log and makes this object stale. */
+  LocatedTable close() {
+    if (settings().isRecording() || table.definition().swap() != null) {
+      throw inUse();
+    }
+    return store(null);
+  }
+
+  /**
+   * Deletes some entries of a {@linkplain #close closed} log, without reading their values.
+   *
+   * @param from null to begin
+   * @return where to continue, or null at the end of the space
+   */
+  @Nullable EntryKey erase(int space, @Nullable EntryKey from) {
+    if (table.definition().setting(ChangeLogSettings.SETTING).isPresent()) {
+      throw inUse();
+    }
+    List<Entry> entries =
+        range(space, new KeyRange.OfSpace(from, null), ERASED_PER_COMMIT, Fetch.KEYS).entries();
+    if (entries.isEmpty()) {
+      return null;
+    }
+    commit(
+        entries.stream()
+            .map(
+                entry ->
+                    Change.delete(table.id(), space, entry.key(), Expectation.unchanged(entry)))
+            .toList());
+    return entries.get(entries.size() - 1).key().next();
+  }
+
+  private ServiceException inUse() {
+    return ServiceException.validation(
+        "The change log of table '%s' is in use. Disable the table's stream and point-in-time recovery, and end its backups and swaps."
+            .formatted(table.definition().name()));
+  }
+
+  private LocatedTable store(@Nullable ChangeLogSettings settings) {
     TableDefinition next = table.definition().with(ChangeLogSettings.SETTING, settings);
     StoredTable stored =
         storage.alter(
@@ -251,7 +299,7 @@ public record ChangeLog(
             TableDocument.encode(next),
             next.spaces(),
             deadlines.get());
-    return Optional.of(new LocatedTable(table.instance(), stored, next));
+    return new LocatedTable(table.instance(), stored, next);
   }
 
   Page outbox(SortRange sorts, boolean backwards, int limit, Fetch fetch) {

@@ -5,8 +5,11 @@ import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
@@ -182,6 +185,33 @@ public final class ChangeLogs implements AutoCloseable {
   }
 
   /**
+   * Deletes the log of a table, which may be sealed, and forgets its disabled streams. Blocks, and
+   * can be repeated. Returns the table as it was closed.
+   *
+   * @throws ServiceException VALIDATION if the log is in use
+   */
+  public TableDefinition erase(String account, TableRef ref) {
+    Supplier<CallContext> contexts =
+        () -> CallContext.forBackground(account, TableData.defaultDeadline());
+    LocatedTable closed = withLog(ref, contexts, ChangeLog::close);
+    tables.update(closed.stored(), closed.instance());
+    // A sealed table is now dropped as a whole.
+    if (!closed.isSealed()) {
+      erase(closed.definition(), Spaces.STREAM);
+      erase(closed.definition(), Spaces.PENDING);
+    }
+    return closed.definition();
+  }
+
+  private void erase(TableDefinition table, int space) {
+    EntryKey next = null;
+    do {
+      EntryKey from = next;
+      next = withLog(table, log -> log.erase(space, from));
+    } while (next != null);
+  }
+
+  /**
    * Returns the account's table with a name, if it is {@linkplain LocatedTable#isSealed sealed}.
    */
   public Optional<LocatedTable> findSealed(TableRef ref, CallContext context) {
@@ -350,7 +380,7 @@ public final class ChangeLogs implements AutoCloseable {
           }
         }
         return nextTrim.hasPassed();
-      } catch (TransientException | OutcomeUnknownException e) {
+      } catch (TransientException | OutcomeUnknownException | DamagedEntryException e) {
         LOG.warn(
             "Cannot fence or trim the change log of table '{}'; will retry in a minute: {}",
             table.name(),

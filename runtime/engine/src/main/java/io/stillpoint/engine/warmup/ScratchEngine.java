@@ -9,6 +9,7 @@ import io.stillpoint.engine.backend.BackendServices;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.RequestSuspensions;
+import io.stillpoint.engine.backend.settings.DataFormatSource;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.EngineSettings.AuditData;
 import io.stillpoint.engine.backend.settings.SettingsSource;
@@ -75,7 +76,7 @@ final class ScratchEngine implements WarmUp {
       BooleanSupplier mayContinue) {
     this.leases = List.copyOf(leases);
     this.mayContinue = mayContinue;
-    services = new BackendServices(true);
+    services = new BackendServices(new DataFormatSource(), true);
     leases.forEach(services::borrowStorage);
     RequestSuspensions suspensions = new RequestSuspensions(services);
     BackendDirectory backends = new BackendDirectory(services, suspensions);

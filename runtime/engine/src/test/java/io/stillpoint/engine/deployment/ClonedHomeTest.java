@@ -347,7 +347,9 @@ class ClonedHomeTest extends TimelineFixture {
   private void forgeDetachmentAs(String id) {
     StoreIdentity.update(
         home.database.coordination(),
-        old -> new StoreIdentity(id, old.moves(), Set.of(), Map.of(HOME, old.deployment())),
+        old ->
+            new StoreIdentity(
+                old.format(), id, old.moves(), Set.of(), Map.of(HOME, old.deployment())),
         deadline());
     await(
         "the server has judged the ID",

@@ -34,7 +34,8 @@ public record ChangeRecord(
   /** Has an {@link ImageDelta} from the new image in place of the old image. */
   private static final byte DELTA_FORMAT = 2;
 
-  private static final int FIXED_LENGTH = 2 + WriteId.LENGTH + 2 * Long.BYTES + 6 * Integer.BYTES;
+  private static final int DIGEST_OFFSET = 2 + WriteId.LENGTH + 2 * Long.BYTES;
+  private static final int FIXED_LENGTH = DIGEST_OFFSET + 6 * Integer.BYTES;
   private static final List<Event> EVENTS_BY_CODE =
       List.of(Event.INSERT, Event.MODIFY, Event.REMOVE, Event.EXPIRE);
 
@@ -101,6 +102,20 @@ public record ChangeRecord(
         format == DELTA_FORMAT ? ImageDelta.decode(storedOld.array(), newImage.array()) : storedOld;
     return new ChangeRecord(
         event, batch, streamId, recoveryId, digest, hash, size, keys, oldImage, newImage);
+  }
+
+  /** Returns whether the lengths within a value add up to the length of one record. */
+  static boolean hasShape(Bytes value) {
+    ByteBuffer in = ByteBuffer.wrap(value.array());
+    long end = DIGEST_OFFSET;
+    // The digest is followed by the hash and the size; then come the keys and the two images.
+    for (int following : new int[] {2 * Integer.BYTES, 0, 0, 0}) {
+      if (end > value.length() - Integer.BYTES) {
+        return false;
+      }
+      end += Integer.BYTES + Integer.toUnsignedLong(in.getInt((int) end)) + following;
+    }
+    return end == value.length();
   }
 
   private static void writeBytes(ByteBuffer out, Bytes bytes) {

@@ -119,6 +119,21 @@ public record IndexEntry(EntryKey baseKey, WriteId baseWriteId, Bytes json) {
     }
   }
 
+  /** Returns whether a value with a header could be that of an index, or of TTL's hidden one. */
+  static boolean hasShape(EntryKey key, Bytes value) {
+    int json = EntryHeader.LENGTH + WriteId.LENGTH;
+    for (int part = 0; part < 2 && json + Short.BYTES <= value.length(); part++) {
+      json += Short.BYTES + (value.at(json) << Byte.SIZE | value.at(json + 1));
+    }
+    if (json < value.length() && value.at(json) == '{') {
+      return true;
+    }
+    // TTL's value is the item's joined key, whose digest follows the time in the sort key.
+    Bytes digest = KeyCodec.digest(value.slice(EntryHeader.LENGTH, value.length()));
+    return key.sort().length() > Long.BYTES
+        && key.sort().slice(Long.BYTES, key.sort().length()).equals(digest);
+  }
+
   private static Bytes readKeyPart(ByteBuffer buffer) {
     byte[] part = new byte[Short.toUnsignedInt(buffer.getShort())];
     buffer.get(part);

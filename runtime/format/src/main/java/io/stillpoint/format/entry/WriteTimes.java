@@ -14,6 +14,7 @@ import java.time.temporal.ChronoUnit;
 public final class WriteTimes {
   private static final long TAG = 0x74_69_6dL;
   private static final int COUNTER_BITS = 40;
+  private static final long COUNTER_MASK = (1L << COUNTER_BITS) - 1;
 
   /** Enough until the year 2255. The remaining zero bits extend the tag. */
   private static final int TIME_BITS = 53;
@@ -22,13 +23,22 @@ public final class WriteTimes {
 
   /** Returns a unique write ID that carries a time. */
   public static WriteId freshId(long time) {
-    long counter = WriteId.fresh().low() & ((1L << COUNTER_BITS) - 1);
+    long counter = WriteId.fresh().low() & COUNTER_MASK;
     return new WriteId((TAG << COUNTER_BITS) | counter, time);
   }
 
   /** Returns the time in a write ID, or 0 if it carries none. */
   public static long timeOf(WriteId id) {
     return id.high() >>> COUNTER_BITS == TAG && id.low() >>> TIME_BITS == 0 ? id.low() : 0;
+  }
+
+  /**
+   * Returns whether this process has generated an ID, with a time or without, after another one.
+   */
+  public static boolean isGeneratedSince(WriteId id, WriteId fresh) {
+    long counter = timeOf(id) == 0 ? id.low() : id.high();
+    // Another process's counter began at random, so it hardly falls between the two.
+    return ((counter - fresh.low()) & COUNTER_MASK) < WriteId.fresh().low() - fresh.low();
   }
 
   public static long of(Instant instant) {

@@ -77,7 +77,12 @@ public final class KeyCodec {
 
   /** Returns the truncated SHA-256 digest that represents a primary key within index keys. */
   public static Bytes digest(EntryKey key) {
-    return key.joined().sha256().slice(0, DIGEST_LENGTH);
+    return digest(key.joined());
+  }
+
+  /** Returns the same, given the {@linkplain EntryKey#joined joined} key. */
+  public static Bytes digest(Bytes joinedKey) {
+    return joinedKey.sha256().slice(0, DIGEST_LENGTH);
   }
 
   /**

@@ -20,7 +20,17 @@ public final class SystemTables {
   /** The space of {@link #STAMPS} in which servers note the tables that they write to. */
   public static final int NOTICES_SPACE = Spaces.WATERMARKS;
 
+  /** The version of a UUID that is the hash of a name (RFC 4122). */
+  private static final int NAME_BASED = 3;
+
   private SystemTables() {}
+
+  /**
+   * Returns whether a table is a hidden one. Only their IDs follow from a name; others are random.
+   */
+  public static boolean includes(TableId table) {
+    return table.value().version() == NAME_BASED;
+  }
 
   /**
    * Defines a table whose ID follows from its name. Its status makes the rest of the engine ignore

@@ -7,7 +7,7 @@ import io.stillpoint.engine.backend.guard.BackendMonitor;
 import io.stillpoint.engine.backend.guard.CallCounters;
 import io.stillpoint.engine.backend.guard.ContractViolation;
 import io.stillpoint.engine.backend.guard.GuardedStorage;
-import io.stillpoint.engine.backend.guard.WriteFailures;
+import io.stillpoint.engine.backend.settings.DataFormatSource;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.coordination.EpochMark;
 import java.util.Collection;
@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +48,7 @@ public final class BackendServices implements AutoCloseable {
   private final Map<String, BackendMonitor> monitors = new ConcurrentHashMap<>();
   private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
   private final GenericStores genericStores = new GenericStores();
+  private final DataFormatSource format;
   private final boolean skipAdmission;
 
   /** The instances of the bundles whose services are disregarded, by bundle ID. */
@@ -70,12 +72,13 @@ public final class BackendServices implements AutoCloseable {
 
   /** Creates a registry whose instances serve only after {@link InstanceAdmission}. */
   @Activate
-  public BackendServices() {
-    this(false);
+  public BackendServices(@Reference DataFormatSource format) {
+    this(format, false);
   }
 
   /** Creates a registry that optionally skips admission, for use without a control plane. */
-  public BackendServices(boolean skipAdmission) {
+  public BackendServices(DataFormatSource format, boolean skipAdmission) {
+    this.format = format;
     this.skipAdmission = skipAdmission;
   }
 
@@ -212,7 +215,7 @@ public final class BackendServices implements AutoCloseable {
   BackendMonitor monitor(String instance) {
     return monitors.computeIfAbsent(
         instance,
-        name -> new BackendMonitor(name, violation -> violationListener.accept(violation)));
+        name -> new BackendMonitor(name, format, violation -> violationListener.accept(violation)));
   }
 
   /** Returns the counters of an instance's latest storage service. */
@@ -220,12 +223,11 @@ public final class BackendServices implements AutoCloseable {
     return monitor(instance).counters();
   }
 
-  /** Returns the write failures of each registered instance, ordered by name. */
-  public Map<String, WriteFailures> writeFailures() {
-    Map<String, WriteFailures> failures = new TreeMap<>();
-    monitors.forEach((name, monitor) -> failures.put(name, monitor.writeFailures()));
-    failures.keySet().removeIf(name -> storage(name) == null);
-    return failures;
+  /** Returns the monitor of each registered instance, ordered by name. */
+  public Map<String, BackendMonitor> currentMonitors() {
+    Map<String, BackendMonitor> current = new TreeMap<>(monitors);
+    current.keySet().removeIf(name -> storage(name) == null);
+    return current;
   }
 
   Collection<BackendMonitor> monitors() {

@@ -25,25 +25,26 @@ public final class WriteMonitor implements MetricSource, HealthCheck {
 
   @Override
   public List<Metric> metrics() {
-    return services.writeFailures().entrySet().stream()
+    return services.currentMonitors().entrySet().stream()
         .map(
             instance ->
                 new Metric(
                     "backend_write_failures_total",
                     "Writes that the database rejected or did not confirm",
                     Map.of("backend_instance", instance.getKey()),
-                    (double) instance.getValue().total()))
+                    (double) instance.getValue().writeFailures().total()))
         .toList();
   }
 
   @Override
   public Result execute() {
     String problems =
-        services.writeFailures().entrySet().stream()
+        services.currentMonitors().entrySet().stream()
             .flatMap(
                 instance ->
                     instance
                         .getValue()
+                        .writeFailures()
                         .problem()
                         .map(text -> instance.getKey() + ": " + text)
                         .stream())

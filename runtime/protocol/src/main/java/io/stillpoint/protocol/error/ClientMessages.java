@@ -6,6 +6,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
+import io.stillpoint.api.storage.DamagedEntryException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -73,6 +74,9 @@ public final class ClientMessages {
     }
     if (failure.getCause() instanceof Source source) {
       return source.clientMessage();
+    }
+    if (failure instanceof DamagedEntryException) {
+      return "Stored data that the request needs is damaged. The operator can find it with health:check.";
     }
     if (failure instanceof SnapshotExpiredException) {
       return "The snapshot of the table was closed or has expired.";

@@ -4,6 +4,7 @@ import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.DamagedEntryException;
 import java.util.Optional;
 
 /**
@@ -34,7 +35,8 @@ public final class InstanceFailure extends Exception {
           withName(instance, message), new InstanceFailure(instance, failure));
     } else if (failure instanceof OutcomeUnknownException) {
       return new OutcomeUnknownException(message, new InstanceFailure(instance, failure));
-    } else if (failure instanceof InternalException) {
+    } else if (failure instanceof InternalException
+        && !(failure instanceof DamagedEntryException)) {
       return new InternalException(message, new InstanceFailure(instance, failure));
     }
     return failure;

@@ -9,6 +9,7 @@ import io.stillpoint.engine.deployment.ServerRegistry.Peer;
 import io.stillpoint.engine.deployment.ServerRegistry.Reach;
 import io.stillpoint.engine.deployment.ServerRegistry.Report;
 import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.format.table.DataFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ final class ServerReports {
             server.host(),
             server.address(),
             server.version(),
+            DataFormat.LATEST.number(),
             server.bundles(),
             server.health().name(),
             server.masterKeys(),

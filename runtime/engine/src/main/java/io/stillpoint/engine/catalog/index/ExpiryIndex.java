@@ -80,8 +80,8 @@ public final class ExpiryIndex {
   }
 
   /** Returns the time at which an entry's item expires. */
-  public static long expiryOf(Entry entry) {
-    return ByteBuffer.wrap(entry.key().sort().array()).getLong();
+  public static long expiryOf(EntryKey entry) {
+    return ByteBuffer.wrap(entry.sort().array()).getLong();
   }
 
   /** Returns the primary key of an entry's item. */

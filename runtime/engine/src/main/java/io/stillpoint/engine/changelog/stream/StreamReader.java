@@ -3,6 +3,7 @@ package io.stillpoint.engine.changelog.stream;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.engine.changelog.Bookmark;
@@ -99,7 +100,7 @@ public final class StreamReader {
   private <T> T tryOnOutbox(Supplier<T> step, T fallback) {
     try {
       return step.get();
-    } catch (TransientException e) {
+    } catch (TransientException | DamagedEntryException e) {
       LOG.debug("Reading {} without its latest records: {}", ref.arn(), e.getMessage());
       return fallback;
     }

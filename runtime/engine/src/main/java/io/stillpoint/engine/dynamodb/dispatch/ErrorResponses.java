@@ -10,6 +10,7 @@ import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
+import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.engine.dynamodb.FeatureErrors;
 import io.stillpoint.engine.request.FeatureException;
 import io.stillpoint.engine.request.Request;
@@ -86,6 +87,9 @@ public final class ErrorResponses {
     }
     if (failure instanceof LimitExceededException || failure instanceof UnsupportedException) {
       return error(ErrorType.VALIDATION, Throwables.message(failure));
+    }
+    if (failure instanceof DamagedEntryException) {
+      return ServiceException.of(ErrorType.INTERNAL_SERVER_ERROR, failure);
     }
     if (failure instanceof InternalException || failure instanceof SnapshotExpiredException) {
       LOG.error("Request {} ({}) failed", request.id(), request.operation(), failure);

@@ -187,7 +187,7 @@ public record TableData(BackendDirectory backends, JobBudget budget, LocatedTabl
     return pages.call(entries, () -> page(space, from, entries));
   }
 
-  /** Like {@link #sizedPage}, but an entry that the backend finds damaged has an empty value. */
+  /** Like {@link #sizedPage}, but an entry that cannot be read has an empty value. */
   public Page salvagedPage(int space, @Nullable EntryKey from, int limit) {
     BatchSizer pages = batchSizer("read " + space, MAX_PAGE_ENTRIES);
     int entries = Math.min(limit, pages.size());

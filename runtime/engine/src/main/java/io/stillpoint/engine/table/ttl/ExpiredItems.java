@@ -1,8 +1,10 @@
 package io.stillpoint.engine.table.ttl;
 
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
@@ -22,8 +24,10 @@ import io.stillpoint.support.concurrent.BatchSizer;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * Reads one table's {@link ExpiryIndex} and deletes the items that it names. Methods block.
@@ -67,7 +71,10 @@ final class ExpiredItems {
 
   /** Returns the earliest expiry time in a range. */
   OptionalLong firstExpiry(KeyRange range) {
-    return read(range, 1, true).entries().stream().mapToLong(ExpiryIndex::expiryOf).findFirst();
+    return read(range, 1, Fetch.KEYS, true).entries().stream()
+        .map(Entry::key)
+        .mapToLong(ExpiryIndex::expiryOf)
+        .findFirst();
   }
 
   /** Deletes the first items of a range. */
@@ -82,7 +89,10 @@ final class ExpiredItems {
       // Most ranges are empty. Counted as full, they would enlarge the reads after a timeout.
       page =
           limitBySize(
-              reads.call(limit, () -> read(range, limit, false), found -> found.entries().size()));
+              reads.call(
+                  limit,
+                  () -> read(range, limit, Fetch.VALUES, false),
+                  found -> found.entries().size()));
     } catch (StorageException e) {
       return new ReadFailed(e, Duration.ofNanos(System.nanoTime() - start));
     }
@@ -108,7 +118,7 @@ final class ExpiredItems {
     return budget.batchSizer(table.instance(), table.id(), "expire", MAX_BATCH_ITEMS);
   }
 
-  private Page read(KeyRange range, int limit, boolean consistent) {
+  private Page read(KeyRange range, int limit, Fetch fetch, boolean consistent) {
     Deadline deadline = Deadline.after(TIMEOUT);
     return access.withTableBlocking(
         ref,
@@ -116,13 +126,7 @@ final class ExpiredItems {
         (table, storage) -> {
           RangeRequest request =
               new RangeRequest(
-                  table.at(),
-                  target.space(),
-                  range,
-                  limit,
-                  MAX_BATCH_BYTES,
-                  Fetch.VALUES,
-                  consistent);
+                  table.at(), target.space(), range, limit, MAX_BATCH_BYTES, fetch, consistent);
           return target.isIn(table)
               ? Stages.await(storage.range(request, deadline))
               : new Page(List.of(), false);
@@ -140,10 +144,24 @@ final class ExpiredItems {
 
   private void expire(KeySchema schema, List<Entry> entries, long now) {
     // A page that is not a snapshot can hold both the old and the new entry of an item.
+    Set<EntryKey> keys = new LinkedHashSet<>();
+    entries.forEach(entry -> keys.add(ExpiryIndex.itemKey(entry)));
+    while (!keys.isEmpty()) {
+      try {
+        delete(schema, keys, now);
+        return;
+      } catch (DamagedEntryException e) {
+        // The health check reports the item, which must not keep the others from expiring.
+        if (!keys.remove(e.address().key())) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private void delete(KeySchema schema, Set<EntryKey> keys, long now) {
     List<ItemAction> actions =
-        entries.stream()
-            .map(ExpiryIndex::itemKey)
-            .distinct()
+        keys.stream()
             .<ItemAction>map(key -> new ExpireAction(ItemEntry.keyAttributes(schema, key), now))
             .toList();
     Stages.await(

@@ -1,6 +1,8 @@
 package io.stillpoint.engine.table.ttl;
 
+import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.engine.catalog.index.ExpiryIndex;
@@ -63,17 +65,20 @@ final class SpanScan {
       List<Entry> entries = batch.page().entries();
       deleted += entries.size();
       if (batch.page().more() && !entries.isEmpty()) {
-        continueAfter(part, entries.get(entries.size() - 1));
+        continueAfter(part, entries.get(entries.size() - 1).key());
       }
     } else if (outcome instanceof ExpiredItems.ReadFailed failed) {
       recordRead(part, failed.readTime());
       failedReads++;
+      if (failed.cause() instanceof DamagedEntryException damaged) {
+        continueAfter(part, damaged.address().key());
+      }
     } else if (outcome instanceof ExpiredItems.DeleteFailed failed) {
       List<Entry> entries = failed.page().entries();
-      oldestUndeleted = Math.min(oldestUndeleted, ExpiryIndex.expiryOf(entries.get(0)));
+      oldestUndeleted = Math.min(oldestUndeleted, ExpiryIndex.expiryOf(entries.get(0).key()));
       // Every pass returns to this batch, so one damaged item must not hold up the later ones.
       if (failed.page().more()) {
-        continueAfter(part, entries.get(entries.size() - 1));
+        continueAfter(part, entries.get(entries.size() - 1).key());
       }
     }
   }
@@ -82,9 +87,9 @@ final class SpanScan {
     readTimes[part.shard()] = Collections.max(List.of(readTimes[part.shard()], time));
   }
 
-  private void continueAfter(Part part, Entry last) {
+  private void continueAfter(Part part, EntryKey last) {
     hadBacklog = true;
-    SortRange rest = part.range().sorts().after(last.key().sort());
+    SortRange rest = part.range().sorts().after(last.sort());
     remaining.add(
         new Part(
             part.shard(),

@@ -51,6 +51,7 @@ class ClockCheckTest {
             "",
             "",
             "",
+            1,
             Map.of(),
             "",
             List.of(),

@@ -1,7 +1,12 @@
 package io.stillpoint.engine.backend.guard;
 
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.backend.settings.DataFormatSource;
+import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.protocol.error.InstanceFailure;
 import io.stillpoint.support.concurrent.ExpiryTimer;
 import java.time.Duration;
@@ -31,14 +36,21 @@ public final class BackendMonitor {
   private final Set<RunningCall> running = ConcurrentHashMap.newKeySet();
   private final WriteFailures writeFailures = new WriteFailures();
   private final ExpiryTimer timer = new ExpiryTimer(this::timeOutLateStages);
+  private final DamagedEntries damaged = new DamagedEntries();
+  private final Checksums checksums;
   private volatile CallCounters counters = new CallCounters();
+
+  /** Precedes the IDs of all writes to the current service. */
+  private volatile WriteId serviceStart = WriteId.fresh();
 
   /**
    * Creates a monitor.
    *
    * @param listener called on the thread that detects a violation; must not block
    */
-  public BackendMonitor(String instance, Consumer<ContractViolation> listener) {
+  public BackendMonitor(
+      String instance, DataFormatSource format, Consumer<ContractViolation> listener) {
+    checksums = new Checksums(format, this::onDamage);
     this.instance = instance;
     this.listener = listener;
   }
@@ -61,6 +73,33 @@ public final class BackendMonitor {
   /** Begins at zero, so that a new service does not inherit the failures of the one before it. */
   void resetCounters() {
     counters = new CallCounters();
+    serviceStart = WriteId.fresh();
+  }
+
+  Checksums checksums() {
+    return checksums;
+  }
+
+  public DamagedEntries damaged() {
+    return damaged;
+  }
+
+  /** Older damage says nothing about the version that happens to read it. */
+  private void onDamage(ReadKey address, WriteId writeId) {
+    remember(address);
+    if (WriteTimes.isGeneratedSince(writeId, serviceStart)) {
+      reportDamage("read", "returned an entry that it had just written with a wrong checksum");
+    }
+  }
+
+  void reportDamage(String operation, String description) {
+    counters.amend(operation, CallOutcome.ERROR);
+  }
+
+  private void remember(ReadKey address) {
+    if (damaged.add(address)) {
+      LOG.error("Instance '{}': {}", instance, new DamagedEntryException(address).getMessage());
+    }
   }
 
   public WriteFailures writeFailures() {
@@ -69,6 +108,9 @@ public final class BackendMonitor {
 
   /** Returns a failure that carries the instance's name, which is all that clients learn of it. */
   StorageException attribute(StorageException failure) {
+    if (failure instanceof DamagedEntryException found) {
+      remember(found.address());
+    }
     return InstanceFailure.attribute(instance, failure);
   }
 

@@ -5,6 +5,7 @@ import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.CommitOutcome;
+import io.stillpoint.api.storage.DamagedEntryException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -15,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What the end of a call says about its backend. */
 public enum CallOutcome {
-  /** The backend did its job, which may be to refuse the request. */
+  /** The backend did its job, which may be to refuse the request or a damaged entry. */
   ANSWERED,
-  /** The backend has a defect, or its data is damaged. */
+  /** The backend has a defect, or its database is damaged. */
   ERROR,
   /** The call failed as calls do in an outage. */
   UNANSWERED;
@@ -37,7 +38,8 @@ public enum CallOutcome {
         || failure instanceof OutcomeUnknownException
         || failure instanceof OutOfMemoryError) {
       return UNANSWERED;
-    } else if (failure instanceof StorageException && !(failure instanceof InternalException)) {
+    } else if (failure instanceof DamagedEntryException
+        || (failure instanceof StorageException && !(failure instanceof InternalException))) {
       return ANSWERED;
     }
     // An outage stays an outage if a backend neglects to translate its driver's exception.

@@ -11,7 +11,10 @@ import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.format.table.TableSnapshots;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -147,17 +150,20 @@ public final class GuardedSnapshots implements SnapshotEngine {
 
     @Override
     public EntryCursor items() {
-      return new Cursor(guarded("items", snapshot::items), keyOrdered());
+      return new Cursor(
+          guarded("items", snapshot::items), table().id(), Spaces.ITEMS, keyOrdered());
     }
 
     @Override
     public EntryCursor itemsInAnyOrder() {
-      return new Cursor(guarded("items", snapshot::itemsInAnyOrder), false);
+      return new Cursor(
+          guarded("items", snapshot::itemsInAnyOrder), table().id(), Spaces.ITEMS, false);
     }
 
     @Override
     public EntryCursor entries(int space) {
-      return new Cursor(guarded("entries", () -> snapshot.entries(space)), false);
+      return new Cursor(
+          guarded("entries", () -> snapshot.entries(space)), table().id(), space, false);
     }
 
     @Override
@@ -180,11 +186,15 @@ public final class GuardedSnapshots implements SnapshotEngine {
 
   private final class Cursor implements EntryCursor {
     private final EntryCursor cursor;
+    private final TableId table;
+    private final int space;
     private final boolean ordered;
     private final Supplier<Entry> next;
     private @Nullable EntryKey last;
 
-    Cursor(EntryCursor cursor, boolean ordered) {
+    Cursor(EntryCursor cursor, TableId table, int space, boolean ordered) {
+      this.table = table;
+      this.space = space;
       this.cursor = cursor;
       this.ordered = ordered;
       next = cursor::next;
@@ -201,7 +211,9 @@ public final class GuardedSnapshots implements SnapshotEngine {
         }
         last = entry.key();
       }
-      return entry;
+      return entry == null
+          ? null
+          : monitor.checksums().verify(new ReadKey(table, space, entry.key()), entry);
     }
 
     @Override

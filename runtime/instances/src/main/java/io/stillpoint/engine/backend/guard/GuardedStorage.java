@@ -9,6 +9,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.CommitOutcome;
+import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.DeferredDrop;
 import io.stillpoint.api.storage.Diagnostics;
@@ -44,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wraps a {@link StorageEngine} and enforces the storage contract. Unexpected exceptions and
  * invalid responses are reported and converted to a {@link StorageException}, so a backend bug
- * fails one call instead of returning wrong data to a client.
+ * fails one call instead of returning wrong data to a client. All values pass through {@link
+ * Checksums}.
  */
 public final class GuardedStorage implements StorageEngine {
   /** Deadline for methods that must not block, so that the monitor notices if they do. */
@@ -57,6 +59,7 @@ public final class GuardedStorage implements StorageEngine {
   private final BackendMonitor monitor;
   private final Executor starter;
   private final ResponseValidator validator;
+  private final Checksums checksums;
   private final CommitPurpose purpose;
 
   /**
@@ -71,6 +74,7 @@ public final class GuardedStorage implements StorageEngine {
     this.monitor = monitor;
     this.starter = starter;
     validator = new ResponseValidator(order);
+    checksums = monitor.checksums();
     purpose = CommitPurpose.DATA;
     monitor.resetCounters();
   }
@@ -80,6 +84,7 @@ public final class GuardedStorage implements StorageEngine {
     monitor = original.monitor;
     starter = original.starter;
     validator = original.validator;
+    checksums = original.checksums;
     this.purpose = purpose;
   }
 
@@ -137,7 +142,7 @@ public final class GuardedStorage implements StorageEngine {
   private void recordFailure(Throwable failure) {
     if (failure instanceof TransientException
         || failure instanceof OutcomeUnknownException
-        || failure instanceof InternalException) {
+        || (failure instanceof InternalException && !(failure instanceof DamagedEntryException))) {
       monitor.writeFailures().recordFailure(Throwables.message(failure));
     }
   }
@@ -286,27 +291,35 @@ public final class GuardedStorage implements StorageEngine {
   public CompletionStage<List<Entry>> read(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     return start("read", deadline, () -> storage.read(tables, keys, consistent, deadline), null)
-        .thenApply(entries -> requireValid("read", entries, validator.violation(keys, entries)));
+        .thenApply(entries -> verified("read", keys, entries));
   }
 
   @Override
   public CompletionStage<List<Entry>> readEach(
       List<TableRevision> tables, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     return start("read", deadline, () -> storage.readEach(tables, keys, consistent, deadline), null)
-        .thenApply(entries -> requireValid("read", entries, validator.violation(keys, entries)));
+        .thenApply(entries -> verified("read", keys, entries));
+  }
+
+  private List<Entry> verified(String operation, List<ReadKey> keys, List<Entry> entries) {
+    return checksums.verify(
+        keys, requireValid(operation, entries, validator.violation(keys, entries)));
   }
 
   @Override
   public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
     return start("range", deadline, () -> storage.range(request, deadline), null)
-        .thenApply(page -> requireValid("range", page, validator.violation(request, page)));
+        .thenApply(page -> requireValid("range", page, validator.violation(request, page)))
+        .thenApply(page -> checksums.verify(request, page));
   }
 
   @Override
   public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
     String operation = purpose == CommitPurpose.DATA ? "commit" : "metadata commit";
+    Batch stored = checksums.add(batch);
     CompletionStage<CommitOutcome> commit =
-        start(operation, deadline, () -> storage.commit(batch, deadline), TIMED_OUT);
+        start(operation, deadline, () -> storage.commit(stored, deadline), TIMED_OUT)
+            .thenApply(outcome -> checksums.verify(batch, outcome));
     return purpose == CommitPurpose.METADATA
         ? commit
         : commit.whenComplete((outcome, failure) -> recordFailure(failure)).thenApply(this::record);
@@ -336,7 +349,7 @@ public final class GuardedStorage implements StorageEngine {
       boolean valid = false;
       try {
         List<Entry> found = read("lock", deadline, held::entries);
-        entries = requireValid("lock", found, validator.violation(keys, found));
+        entries = verified("lock", keys, found);
         valid = true;
       } finally {
         if (!valid) {
@@ -352,9 +365,14 @@ public final class GuardedStorage implements StorageEngine {
 
     @Override
     public CommitOutcome commit(Batch batch) {
-      return record(
-          recordingFailure(
-              () -> mutate("commit", deadline, () -> Objects.requireNonNull(held.commit(batch)))));
+      Batch stored = checksums.add(batch);
+      return checksums.verify(
+          batch,
+          record(
+              recordingFailure(
+                  () ->
+                      mutate(
+                          "commit", deadline, () -> Objects.requireNonNull(held.commit(stored))))));
     }
 
     @Override
@@ -372,22 +390,26 @@ public final class GuardedStorage implements StorageEngine {
 
   @Override
   public void load(TableRevision table, int space, List<Entry> entries, Deadline deadline) {
+    List<Entry> stored =
+        entries.stream().map(entry -> checksums.add(table.table(), space, entry)).toList();
     mutate(
         "load",
         deadline,
         () -> {
-          storage.load(table, space, entries, deadline);
+          storage.load(table, space, stored, deadline);
           return null;
         });
   }
 
   @Override
   public void loadItems(TableRevision table, List<LoadedItem> items, Deadline deadline) {
+    List<LoadedItem> stored =
+        items.stream().map(item -> checksums.add(table.table(), item)).toList();
     mutate(
         "load",
         deadline,
         () -> {
-          storage.loadItems(table, items, deadline);
+          storage.loadItems(table, stored, deadline);
           return null;
         });
   }

@@ -29,6 +29,8 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.admin.CallCounts.Tally;
+import io.stillpoint.engine.backend.settings.DataFormatSource;
+import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.support.concurrent.Stages;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -56,13 +58,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks that a contract violation fails one call and is reported. */
 @Tag("RT-6")
 class GuardedStorageTest {
-  private static final TableId TABLE = new TableId(new UUID(0, 1));
+  private static final TableId TABLE = SystemTables.STAMPS.id();
   private static final TableRevision REVISION = new TableRevision(TABLE, 1);
   private static final Duration NO_GRACE = Duration.ZERO;
 
   private final List<String> violations = new ArrayList<>();
   private final BackendMonitor monitor =
-      new BackendMonitor("theirs", violation -> violations.add(violation.description()));
+      new BackendMonitor(
+          "theirs", new DataFormatSource(), violation -> violations.add(violation.description()));
 
   /** The behavior of every method of a stub. */
   @FunctionalInterface
