@@ -74,6 +74,8 @@ class BaselineIT {
         assertKeepsTable(server, client);
         assertKeepsKeysAndRole(server);
         assertKeepsDeclarations(server);
+        // From here on, entries with checksums join those that the release has written.
+        assertContains("the latest", server.command("upgrade:finalize --yes"));
         assertContinuesChangeLog(server, client);
         if (backend.equals("sqlite")) {
           assertKeepsPluginAndSwap(server, client);

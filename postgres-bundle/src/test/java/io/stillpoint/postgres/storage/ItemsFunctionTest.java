@@ -8,12 +8,14 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.fixtures.postgres.TestServer;
+import io.stillpoint.format.entry.EntryChecksum;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.Settings;
@@ -56,7 +58,7 @@ class ItemsFunctionTest {
     storage.load(
         table.at(),
         Spaces.ITEMS,
-        List.of(entry("2", OTHER), entry("1", WITH_NUL)),
+        List.of(withChecksum(table, entry("2", OTHER)), entry("1", WITH_NUL)),
         TestTable.defaultDeadline());
     return table;
   }
@@ -64,6 +66,11 @@ class ItemsFunctionTest {
   private static Entry entry(String partition, String json) {
     EntryKey key = TestTable.key(partition);
     return new Entry(key, WriteId.fresh(), ItemEntry.value(key, 3, Bytes.utf8(json)));
+  }
+
+  private static Entry withChecksum(StoredTable table, Entry entry) {
+    ReadKey address = new ReadKey(table.id(), Spaces.ITEMS, entry.key());
+    return new Entry(entry.key(), entry.writeId(), EntryChecksum.add(address, entry.value()));
   }
 
   @Test

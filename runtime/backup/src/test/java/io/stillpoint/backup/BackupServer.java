@@ -247,7 +247,7 @@ final class BackupServer implements AutoCloseable {
         new ArrayList<>(
             List.of(client.ok("Scan", "{'TableName':'" + table + "','IndexName':'byG'}")));
     try (TableSnapshot snapshot =
-        backend.snapshots().openTableSnapshot(ACCOUNT, table, TestEngine.deadline())) {
+        directory.snapshots("local").openTableSnapshot(ACCOUNT, table, TestEngine.deadline())) {
       Stream.generate(snapshot.items()::next)
           .takeWhile(Objects::nonNull)
           .forEach(entry -> contents.add(Digests.sha256(entry.value())));

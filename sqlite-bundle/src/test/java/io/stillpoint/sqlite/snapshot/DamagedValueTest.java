@@ -9,6 +9,7 @@ import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
@@ -16,6 +17,7 @@ import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.OpenTest;
@@ -53,11 +55,9 @@ class DamagedValueTest {
         settings.path(),
         "UPDATE i1 SET v = CAST(substr(v, 1, 100) || x'07' || substr(v, 102) AS BLOB)");
     try (SqliteFixture started = SqliteFixture.serving(settings)) {
-      InternalException refused =
-          assertThrows(InternalException.class, () -> started.read(table, KEY));
-      assertTrue(
-          refused.getMessage().startsWith("Instance 't': an entry of table 'a' is damaged"),
-          refused.getMessage());
+      DamagedEntryException refused =
+          assertThrows(DamagedEntryException.class, () -> started.read(table, KEY));
+      assertEquals(new ReadKey(table.id(), 0, KEY), refused.address());
       assertFalse(refused.getMessage().contains("secret"), refused.getMessage());
       assertThrows(InternalException.class, () -> page(started, table));
       try (TableSnapshot snapshot =

@@ -29,6 +29,9 @@ record Build(Path root, Path distribution) {
   /** The table that only the migration of {@link #raiseSchema} creates. */
   static final String ADDED_TABLE = "added_by_upgrade";
 
+  /** The commit of 0.1.0. */
+  private static final String FIRST_RELEASE = "841ef22b9";
+
   private static final String DERIVED_VERSION = "99.0.0";
   private static final String MIGRATIONS = "io/stillpoint/postgres/database/Migrations";
 
@@ -45,6 +48,23 @@ record Build(Path root, Path distribution) {
         new ProcessBuilder(
             "tar", "-xzf", archive.toString(), "--strip-components=1", "-C", folder.toString()));
     return new Build(folder, folder);
+  }
+
+  /** Builds 0.1.0 from the repository's history, which takes minutes unless it is cached. */
+  static Build firstRelease(Path folder) throws Exception {
+    Path cache = Path.of(System.getProperty("user.home"), ".cache/stillpoint");
+    Path archive = Files.createDirectories(cache).resolve(FIRST_RELEASE + ".tar.gz");
+    if (!Files.exists(archive)) {
+      Path source = Files.createDirectories(folder.resolve("source"));
+      String script =
+          "git -C \"$0\" archive $1 | tar -x && mvn -ntp -q package -DskipTests -pl runtime/launcher -am"
+              + " && mv runtime/launcher/target/stillpoint-0.1.0.tar.gz \"$2\"";
+      Programs.run(
+          new ProcessBuilder(
+                  "sh", "-c", script, current().root.toString(), FIRST_RELEASE, archive.toString())
+              .directory(source.toFile()));
+    }
+    return unpack(archive, folder.resolve("release"));
   }
 
   /** Copies this build, and gives the server and each of its own bundles a higher version. */

@@ -1,6 +1,9 @@
 package io.stillpoint.system.kill;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.tck.history.History;
@@ -11,25 +14,29 @@ import io.stillpoint.tck.history.load.SdkClient;
 import io.stillpoint.tck.history.load.SdkTable;
 import io.stillpoint.tck.history.load.Workload;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
  * Upgrades two servers on PostgreSQL one at a time, and takes them back, under a checked workload.
- * It goes from this build to a derived one. With {@code -Dstillpoint.previous=ARCHIVE}, it goes
- * from that release, which must have the same formats, to this build.
  */
 @Tag("HA-9")
 class RollingUpgradeIT {
   private static final int OPERATIONS_PER_PHASE = 200;
+  private static final String FINALIZE = "upgrade:finalize --yes";
+  private static final String CHECKSUMMED = "SELECT count(*) FROM %s WHERE substr(v, 10, 1) <> '{'";
+  private static final String CONTENTS = "SELECT schema_to_xml('stillpoint', true, false, '')";
 
   @TempDir Path folder;
   private final UrlServers deployment = new UrlServers();
+  private final String url = deployment.newDatabase();
   private final History history = new History("upgrade");
   private List<ServerProcess> servers;
   private TableModel table;
@@ -44,25 +51,63 @@ class RollingUpgradeIT {
 
   @Test
   void keepsServingWhileOneServerIsUpgradedAndTakenBack() throws Exception {
-    upgradeAndGoBack(1);
+    Build older = Build.current();
+    Build newer = older.deriveNext(folder.resolve("build"));
+    underLoad(
+        older,
+        load -> {
+          replace(0, newer, load);
+          String listed = servers.get(1).command("server:list");
+          assertTrue(listed.contains(older.version()) && listed.contains(newer.version()), listed);
+          replace(0, older, load);
+        });
   }
 
   @Test
   @Tag("slow")
-  void keepsServingWhileAllServersAreUpgradedAndTakenBack() throws Exception {
-    upgradeAndGoBack(2);
+  @Tag("RT-15")
+  void upgradesFromFirstReleaseGoesBackAndFinalizes() throws Exception {
+    Build older = Build.firstRelease(folder);
+    Build newer = Build.current();
+    underLoad(
+        older,
+        load -> {
+          replace(0, newer, load);
+          String refusal = servers.get(0).shell(FINALIZE);
+          assertTrue(refusal.contains("Nothing was changed. These servers cannot read"), refusal);
+          replace(1, newer, load);
+          replace(0, older, load);
+          replace(1, older, load);
+          replace(0, newer, load);
+          replace(1, newer, load);
+          assertEquals("0", query(CHECKSUMMED.formatted(relationOf("load"))));
+
+          load.resume();
+          servers.get(0).command(FINALIZE);
+          servers.get(1).awaitOutput("health:check", "checksums +OK +No known damage\s*\n");
+          runPhase(load);
+          assertNotEquals("0", query(CHECKSUMMED.formatted(relationOf("load"))));
+        });
+
+    for (ServerProcess server : servers) {
+      server.stop();
+    }
+    String before = query(CONTENTS);
+    for (ServerProcess server : List.of(servers.get(0), deployment.add(folder.resolve("c"), url))) {
+      AssertionError refused = assertThrows(AssertionError.class, server.use(older)::start);
+      assertTrue(refused.getMessage().contains("start the newer version"), refused::getMessage);
+    }
+    assertEquals(before, query(CONTENTS));
+    query("SELECT count(*) FROM stillpoint.items('load')");
+    servers.get(0).use(newer).start();
+    servers.get(0).command("table:verify load");
   }
 
-  private void upgradeAndGoBack(int upgraded) throws Exception {
-    String archive = System.getProperty("stillpoint.previous", "");
-    Path other = folder.resolve("build");
-    Build older = archive.isEmpty() ? Build.current() : Build.unpack(Path.of(archive), other);
-    Build newer = archive.isEmpty() ? older.deriveNext(other) : Build.current();
-    String url = deployment.newDatabase();
+  private void underLoad(Build first, ThrowingConsumer<Workload> steps) throws Exception {
     servers =
         List.of(
-            deployment.start(folder.resolve("a"), url, older),
-            deployment.start(folder.resolve("b"), url, older));
+            deployment.start(folder.resolve("a"), url, first),
+            deployment.start(folder.resolve("b"), url, first));
     try (DynamoDbClient sdk = Workloads.connect(servers.get(0))) {
       table = SdkTable.create(sdk, "load", Workloads.TIMEOUT);
     }
@@ -72,15 +117,7 @@ class RollingUpgradeIT {
     long seed = Workloads.seed("RollingUpgradeIT");
     try (Workload load = Workloads.start(RoundRobinClient.over(clients), table, history, seed)) {
       runPhase(load);
-      replace(0, newer, load);
-      String listed = servers.get(1).command("server:list");
-      assertTrue(listed.contains(older.version()) && listed.contains(newer.version()), listed);
-      for (int index = 1; index < upgraded; index++) {
-        replace(index, newer, load);
-      }
-      for (int index = 0; index < upgraded; index++) {
-        replace(index, older, load);
-      }
+      assertDoesNotThrow(() -> steps.accept(load));
       load.stop();
       load.resume();
       load.await(Workloads.TIMEOUT);
@@ -88,6 +125,14 @@ class RollingUpgradeIT {
     new HistoryChecker()
         .check(history.entries(), List.of(Workloads.dump(servers.get(0), table)))
         .assertAccepted();
+  }
+
+  private String query(String select) throws SQLException {
+    return UrlServers.query(url, select);
+  }
+
+  private String relationOf(String name) throws SQLException {
+    return UrlServers.itemsRelation(url, name);
   }
 
   /**

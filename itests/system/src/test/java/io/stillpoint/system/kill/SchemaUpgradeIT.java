@@ -1,5 +1,7 @@
 package io.stillpoint.system.kill;
 
+import static io.stillpoint.system.kill.UrlServers.nameOf;
+import static io.stillpoint.system.kill.UrlServers.query;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.junit.jupiter.api.AfterEach;
@@ -235,21 +236,8 @@ class SchemaUpgradeIT {
     return query(url, "SELECT md5(schema_to_xml('stillpoint', true, false, '')::text)");
   }
 
-  private static String query(String url, String select) throws SQLException {
-    try (Connection connection = TestServer.connect(nameOf(url));
-        Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(select)) {
-      rows.next();
-      return rows.getString(1);
-    }
-  }
-
   private static String settings(String url) {
     return "--backend postgres user=postgres sslMode=disable port=%d database=%s"
         .formatted(TestServer.port(), nameOf(url));
-  }
-
-  private static String nameOf(String url) {
-    return url.substring(url.lastIndexOf('/') + 1);
   }
 }

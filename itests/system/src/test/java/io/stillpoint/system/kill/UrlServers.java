@@ -2,6 +2,10 @@ package io.stillpoint.system.kill;
 
 import io.stillpoint.fixtures.postgres.TestServer;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +49,26 @@ final class UrlServers implements AutoCloseable {
     ServerProcess server = ServerProcess.start(data, List.of(), environment);
     servers.add(server);
     return server;
+  }
+
+  static String nameOf(String url) {
+    return url.substring(url.lastIndexOf('/') + 1);
+  }
+
+  /** Returns the first value of a statement's result. */
+  static String query(String url, String select) throws SQLException {
+    try (Connection connection = TestServer.connect(nameOf(url));
+        Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(select)) {
+      rows.next();
+      return rows.getString(1);
+    }
+  }
+
+  /** Returns the name of the relation that holds a table's items. */
+  static String itemsRelation(String url, String table) throws SQLException {
+    String id = query(url, "SELECT id FROM stillpoint.tables WHERE name = '" + table + "'");
+    return "stillpoint.t_" + id.replace("-", "") + "_items";
   }
 
   @Override
