@@ -6,6 +6,8 @@ import static io.stillpoint.support.config.SettingTypes.matching;
 import static io.stillpoint.support.config.SettingTypes.secret;
 import static io.stillpoint.support.config.SettingTypes.text;
 
+import io.stillpoint.api.backend.SettingDescription;
+import io.stillpoint.api.backend.SettingsProvider;
 import io.stillpoint.cassandra.cql.Address;
 import io.stillpoint.support.config.InstanceKeys;
 import io.stillpoint.support.config.InstanceSettings;
@@ -146,5 +148,13 @@ public record Settings(
   @Override
   public String location() {
     return "Cassandra keyspace '" + address.keyspace() + "' at " + address.contactPoints();
+  }
+
+  /** Describes the settings to the server. bnd.bnd names this class. */
+  public static final class Provider implements SettingsProvider {
+    @Override
+    public List<SettingDescription> settings() {
+      return SCHEMA.describe();
+    }
   }
 }

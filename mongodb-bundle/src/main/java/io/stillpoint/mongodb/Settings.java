@@ -5,6 +5,8 @@ import static io.stillpoint.support.config.SettingTypes.matching;
 import static io.stillpoint.support.config.SettingTypes.secret;
 import static io.stillpoint.support.config.SettingTypes.text;
 
+import io.stillpoint.api.backend.SettingDescription;
+import io.stillpoint.api.backend.SettingsProvider;
 import io.stillpoint.mongodb.database.Address;
 import io.stillpoint.support.config.InstanceKeys;
 import io.stillpoint.support.config.InstanceSettings;
@@ -134,5 +136,13 @@ public record Settings(
   @Override
   public String location() {
     return address.location();
+  }
+
+  /** Describes the settings to the server. bnd.bnd names this class. */
+  public static final class Provider implements SettingsProvider {
+    @Override
+    public List<SettingDescription> settings() {
+      return SCHEMA.describe();
+    }
   }
 }

@@ -8,6 +8,8 @@ import static io.stillpoint.support.config.SettingTypes.oneOf;
 import static io.stillpoint.support.config.SettingTypes.secret;
 import static io.stillpoint.support.config.SettingTypes.text;
 
+import io.stillpoint.api.backend.SettingDescription;
+import io.stillpoint.api.backend.SettingsProvider;
 import io.stillpoint.postgres.database.Address;
 import io.stillpoint.postgres.database.Address.Host;
 import io.stillpoint.postgres.database.SessionLease;
@@ -368,5 +370,13 @@ public record Settings(
     return catalog == null
         ? address.location()
         : address.location() + " with the catalog in the " + catalog.location();
+  }
+
+  /** Describes the settings to the server. bnd.bnd names this class. */
+  public static final class Provider implements SettingsProvider {
+    @Override
+    public List<SettingDescription> settings() {
+      return SCHEMA.describe();
+    }
   }
 }

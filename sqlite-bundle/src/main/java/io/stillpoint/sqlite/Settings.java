@@ -4,6 +4,9 @@ import static io.stillpoint.support.config.SettingTypes.flag;
 import static io.stillpoint.support.config.SettingTypes.integer;
 import static io.stillpoint.support.config.SettingTypes.text;
 
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.backend.SettingDescription;
+import io.stillpoint.api.backend.SettingsProvider;
 import io.stillpoint.support.config.InstanceKeys;
 import io.stillpoint.support.config.InstanceSettings;
 import io.stillpoint.support.config.Setting;
@@ -14,6 +17,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -157,9 +161,9 @@ public record Settings(
   @Override
   public Map<String, ?> serviceProperties() {
     Map<String, Object> properties = new HashMap<>(InstanceSettings.super.serviceProperties());
-    properties.put(SNAPSHOTS_TAKE_SLOTS, true);
+    properties.put(BackendProperties.SNAPSHOTS_TAKE_SLOTS, true);
     if (path != null) {
-      properties.put(PATH_PROPERTY, path.toAbsolutePath().toString());
+      properties.put(BackendProperties.PATH, path.toAbsolutePath().toString());
     }
     return properties;
   }
@@ -167,5 +171,13 @@ public record Settings(
   @Override
   public String location() {
     return path == null ? "memory" : path.toString();
+  }
+
+  /** Describes the settings to the server. bnd.bnd names this class. */
+  public static final class Provider implements SettingsProvider {
+    @Override
+    public List<SettingDescription> settings() {
+      return SCHEMA.describe();
+    }
   }
 }

@@ -2,7 +2,8 @@ package io.stillpoint.api.backend;
 
 /**
  * The OSGi service properties that describe a backend instance (RT-1). Register every service of an
- * instance with the same properties. {@link #INSTANCE} and {@link #CONTRACT} are required.
+ * instance with the same properties. {@link #INSTANCE} and {@link #CONTRACT} are required, and so
+ * is {@code service.pid} if the instance has an {@linkplain InstanceConfiguration configuration}.
  */
 public final class BackendProperties {
   /**
@@ -84,6 +85,31 @@ public final class BackendProperties {
   public static final String CAPABILITY_PID = "pid";
 
   /**
+   * The optional {@link #CAPABILITY} attribute that names the bundle's {@link SettingsProvider}, by
+   * the class's binary name.
+   */
+  public static final String CAPABILITY_SETTINGS = "settings";
+
+  /**
+   * The optional {@link #CAPABILITY} attribute with the version of the layout that the bundle gives
+   * its databases: a whole number, by default 0. An update that raises it needs an operator's
+   * {@linkplain SchemaConsent consent}, and cannot be rolled back.
+   */
+  public static final String CAPABILITY_SCHEMA = "schema";
+
+  /** The optional {@link #CAPABILITY} attribute whose only value is {@link #UPGRADE_OFFLINE}. */
+  public static final String CAPABILITY_UPGRADE = "upgrade";
+
+  /** Says that older servers must stop before this version upgrades a schema. */
+  public static final String UPGRADE_OFFLINE = "offline";
+
+  /**
+   * The name to pass to {@code BundleContext.getProperty} for the server's data folder, against
+   * which a backend resolves relative paths. The result is null outside a server.
+   */
+  public static final String DATA_FOLDER = "stillpoint.data";
+
+  /**
    * The name to pass to {@code BundleContext.getDataFile} for a bundle's temporary files, such as
    * unpacked native libraries. The bundle creates this folder. The server deletes it when the
    * bundle has stopped or, after a crash, at its next start.
@@ -101,6 +127,31 @@ public final class BackendProperties {
 
   /** Optional {@link Objection}: present while only an operator's consent can open the database. */
   public static final String OBJECTION = "stillpoint.objection";
+
+  /**
+   * Optional String: the absolute path of a local file or folder that the instance writes. The
+   * server reports when its disk is full or read-only.
+   */
+  public static final String PATH = "stillpoint.path";
+
+  /**
+   * Optional String: the hosts of the database with their ports, sorted and separated by commas.
+   * Instances of a backend that have the same text raise one alert for an outage.
+   */
+  public static final String DATABASE_HOSTS = "stillpoint.databaseHosts";
+
+  /**
+   * Boolean: whether deleted entries soon stop slowing range reads, as in a B-tree. If not, as in
+   * an LSM store, the engine alters a table with a change log regularly, so that it can skip them.
+   * Default: false.
+   */
+  public static final String PURGES_DELETED_ENTRIES = "stillpoint.purgesDeletedEntries";
+
+  /**
+   * Boolean: whether an open snapshot takes a slot as well as a permit (LITE-3). The backend must
+   * then count its open snapshots in {@link Limits#freeSlots}. Default: false.
+   */
+  public static final String SNAPSHOTS_TAKE_SLOTS = "stillpoint.snapshotsTakeSlots";
 
   private BackendProperties() {}
 }

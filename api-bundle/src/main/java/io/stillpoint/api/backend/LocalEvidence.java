@@ -9,6 +9,15 @@ import java.util.Optional;
  * not use it. Thread-safe.
  */
 public interface LocalEvidence {
+  /**
+   * The symbolic name of the bundle that registers this service. If it is installed, wait for the
+   * service. If not, as in the TCK's framework, there is no evidence.
+   */
+  String ENGINE_BUNDLE = "io.stillpoint.engine";
+
+  /** Stands in for an instance's name, to read and write texts that all instances share. */
+  String ALL_INSTANCES = "";
+
   /** Returns why the other methods cannot be trusted now. An instance waits until this is empty. */
   Optional<String> problem();
 

@@ -3,10 +3,10 @@ package io.stillpoint.console.deployment;
 import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
 import static io.stillpoint.console.command.Services.require;
 
+import io.stillpoint.api.backend.SettingDescription;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.plugins.Owner;
-import io.stillpoint.plugins.SettingDescription;
 import io.stillpoint.plugins.SharedConfiguration;
 import java.util.HashMap;
 import java.util.List;

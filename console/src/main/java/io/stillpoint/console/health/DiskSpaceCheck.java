@@ -9,7 +9,6 @@ import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
-import io.stillpoint.support.config.InstanceSettings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
@@ -85,7 +84,7 @@ public final class DiskSpaceCheck implements HealthCheck, MetricSource {
   private Map<Path, String> instancesByFile() {
     Map<Path, String> instances = new LinkedHashMap<>();
     try {
-      String key = InstanceSettings.PATH_PROPERTY;
+      String key = BackendProperties.PATH;
       ServiceReference<?>[] services = context.getAllServiceReferences(null, "(" + key + "=*)");
       for (int i = 0; services != null && i < services.length; i++) {
         instances.put(

@@ -5,6 +5,7 @@ import static io.stillpoint.console.command.Services.Provider.METRICS_COLLECTOR;
 import static io.stillpoint.console.command.Services.require;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.stillpoint.api.backend.SettingDescription;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.admin.BackupSummary;
 import io.stillpoint.backup.admin.Backups;
@@ -35,7 +36,6 @@ import io.stillpoint.engine.admin.Usage;
 import io.stillpoint.migration.admin.Migrations;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundles;
-import io.stillpoint.plugins.SettingDescription;
 import io.stillpoint.plugins.SharedConfiguration;
 import io.stillpoint.triggers.admin.Triggers;
 import java.time.Duration;

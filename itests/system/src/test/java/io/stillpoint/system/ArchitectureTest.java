@@ -381,11 +381,45 @@ class ArchitectureTest {
         sourcesWith(search));
   }
 
+  /**
+   * A name that both the server and a backend know is part of the contract. Declare it in the SPI,
+   * where a backend without the support library finds it.
+   */
+  @Test
+  @Tag("VEND-3")
+  void backendsTakeTheServersNamesFromTheSpi() throws IOException {
+    assertEquals(
+        List.of(
+            "MongoInstance", // A service property that the server does not read
+            "SettingsPage"), // A system property of tests
+        sourcesWith(
+            Pattern.compile(
+                "\"(stillpoint\\.(?!lock\")\\w|io\\.stillpoint\\.(engine|plugins|console)\\b)"),
+            resideInAnyPackage(
+                packages(PROJECT, "support sqlite postgres mongodb cassandra vendor"))));
+  }
+
+  /** Give the SPI an interface instead. */
+  @Test
+  @Tag("VEND-3")
+  void serverCallsBackendsOnlyThroughTheSpi() {
+    assertNoCalls(
+        resideInAnyPackage(
+                packages(PROJECT, "engine backup migration triggers server plugins console"))
+            .and(not(simpleName("Contract11Settings"))),
+        "java.lang.(reflect.(Method.invoke|Field.[gs]et.*)|invoke.MethodHandle.invoke.*)");
+  }
+
   /** Returns the sorted names of the product's classes whose source has a match. */
   private static List<String> sourcesWith(Pattern pattern) throws IOException {
+    return sourcesWith(
+        pattern, resideOutsideOfPackages(packages(PROJECT, "bench fixtures simulator tck")));
+  }
+
+  private static List<String> sourcesWith(Pattern pattern, DescribedPredicate<JavaClass> among)
+      throws IOException {
     List<String> names = new ArrayList<>();
-    for (JavaClass type :
-        main.that(resideOutsideOfPackages(packages(PROJECT, "bench fixtures simulator tck")))) {
+    for (JavaClass type : main.that(among)) {
       Path source =
           Path.of(
               Path.of(type.getSource().orElseThrow().getUri())

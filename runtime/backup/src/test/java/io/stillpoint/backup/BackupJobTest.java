@@ -25,7 +25,6 @@ import io.stillpoint.engine.snapshot.OpenSnapshot;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.format.table.RestoreSummary;
-import io.stillpoint.support.config.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -139,7 +138,7 @@ class BackupJobTest extends BackupFixture {
   void laterJobDoesNotOvertakeBackupThatWaitsForSlot() {
     Map<String, Object> properties = TestEngine.properties("local");
     properties.put(BackendProperties.SLOTS, 1);
-    properties.put(InstanceSettings.SNAPSHOTS_TAKE_SLOTS, true);
+    properties.put(BackendProperties.SNAPSHOTS_TAKE_SLOTS, true);
     server.engine.backends.services().updateStorage(backend.storage(), properties);
     JobBudget budget = server.engine.backends.budget();
     try (JobBudget.Claim later = budget.claim(JobBudget.Category.TRANSFER, () -> "later swap")) {

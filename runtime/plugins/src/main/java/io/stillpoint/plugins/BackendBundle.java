@@ -1,8 +1,9 @@
 package io.stillpoint.plugins;
 
 import io.stillpoint.api.backend.BackendProperties;
-import io.stillpoint.support.config.InstanceKeys;
-import java.lang.reflect.Field;
+import io.stillpoint.api.backend.InstanceConfiguration;
+import io.stillpoint.api.backend.SettingDescription;
+import io.stillpoint.api.backend.SettingsProvider;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,22 +67,22 @@ public record BackendBundle(String backend, String pid, Bundle bundle) {
   }
 
   /**
-   * Describes the keys of an instance, except its name. The capability's attribute {@code settings}
-   * names a class whose static field {@code SCHEMA} declares them. Empty if the bundle has none.
+   * Describes the keys of an instance, except its name. Empty if the bundle has no {@link
+   * SettingsProvider}, or a broken one. A vendor chose the texts, so they may be hostile.
    */
   public List<SettingDescription> settings() {
-    Optional<String> declaringClass = attribute("settings");
-    if (declaringClass.isEmpty()) {
+    Optional<String> className = attribute(BackendProperties.CAPABILITY_SETTINGS);
+    if (className.isEmpty()) {
       return List.of();
     }
     try {
-      // By reflection, because the bundle has its own copy of SettingsSchema.
-      Field field = bundle.loadClass(declaringClass.get()).getDeclaredField("SCHEMA");
-      field.setAccessible(true);
-      List<?> described = (List<?>) field.getType().getMethod("describe").invoke(field.get(null));
-      return described.stream()
-          .map(each -> SettingDescription.of("", (Map<?, ?>) each))
-          .filter(each -> !each.key().equals(InstanceKeys.INSTANCE.key()))
+      Class<?> named = bundle.loadClass(className.get());
+      List<SettingDescription> settings =
+          SettingsProvider.class.isAssignableFrom(named)
+              ? named.asSubclass(SettingsProvider.class).getConstructor().newInstance().settings()
+              : Contract11Settings.read(named);
+      return settings.stream()
+          .filter(each -> !each.key().equals(InstanceConfiguration.NAME))
           .toList();
     } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
       LoggerFactory.getLogger(BackendBundle.class)
@@ -95,7 +96,7 @@ public record BackendBundle(String backend, String pid, Bundle bundle) {
    * none.
    */
   public int schema() {
-    return attribute("schema").map(Integer::parseInt).orElse(0);
+    return attribute(BackendProperties.CAPABILITY_SCHEMA).map(Integer::parseInt).orElse(0);
   }
 
   private Optional<String> attribute(String name) {
@@ -116,8 +117,10 @@ public record BackendBundle(String backend, String pid, Bundle bundle) {
    *
    * @param instance the instance name; empty if the configuration omits it
    * @param pid the configuration's PID
-   * @param file the source file; empty if there is none
+   * @param owner where the configuration comes from; empty if a bundle has created it
+   * @param file the absolute path of the owner; empty unless that is a file
    * @param keys the keys that are set; values are omitted because they may be secrets
    */
-  public record ConfiguredInstance(String instance, String pid, String file, List<String> keys) {}
+  public record ConfiguredInstance(
+      String instance, String pid, Optional<Owner> owner, String file, List<String> keys) {}
 }

@@ -1,5 +1,6 @@
 package io.stillpoint.plugins;
 
+import io.stillpoint.api.backend.InstanceConfiguration;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
 import io.stillpoint.server.config.ConfigurationProperties;
@@ -108,7 +109,7 @@ public final class BackendBundles {
   public Optional<Map<String, String>> settings(BackendBundle backend, String instance) {
     return configurations(backend)
         .map(Configuration::getProperties)
-        .filter(properties -> instance.equals(properties.get("instance")))
+        .filter(properties -> instance.equals(properties.get(InstanceConfiguration.NAME)))
         .findFirst()
         .map(
             properties ->
@@ -143,17 +144,20 @@ public final class BackendBundles {
 
   private ConfiguredInstance describe(Configuration configuration) {
     Dictionary<String, Object> properties = configuration.getProperties();
-    Object instance = properties.get("instance");
-    boolean fromFile =
-        Owner.Kind.FILE.name().equals(properties.get(ConfigurationProperties.OWNER_KIND));
+    Object instance = properties.get(InstanceConfiguration.NAME);
+    Optional<Owner> owner = Owner.of(properties);
     return new ConfiguredInstance(
         instance == null ? "" : instance.toString(),
         configuration.getPid(),
-        fromFile
-            ? Path.of(context.getProperty("stillpoint.etc"))
-                .resolveSibling((String) properties.get(ConfigurationProperties.OWNER))
-                .toString()
-            : "",
+        owner,
+        owner
+            .filter(each -> each.kind() == Owner.Kind.FILE)
+            .map(
+                file ->
+                    Path.of(context.getProperty("stillpoint.etc"))
+                        .resolveSibling(file.name())
+                        .toString())
+            .orElse(""),
         Collections.list(properties.keys()).stream()
             .filter(key -> !ConfigurationProperties.ADDED_KEYS.contains(key))
             .sorted()

@@ -1,5 +1,9 @@
 package io.stillpoint.plugins;
 
+import io.stillpoint.server.config.ConfigurationProperties;
+import java.util.Dictionary;
+import java.util.Optional;
+
 /**
  * The one place where an instance or a setting is defined, and can be changed. A plugin has a
  * {@link PluginOwner} instead.
@@ -26,6 +30,14 @@ public record Owner(Kind kind, String name) {
 
   public static Owner option(String name) {
     return new Owner(Kind.OPTION, name);
+  }
+
+  /** Returns the owner of a configuration in Config Admin; empty unless the server created it. */
+  public static Optional<Owner> of(Dictionary<String, Object> properties) {
+    return properties.get(ConfigurationProperties.OWNER_KIND) instanceof String kind
+            && properties.get(ConfigurationProperties.OWNER) instanceof String name
+        ? Optional.of(new Owner(Kind.valueOf(kind), name))
+        : Optional.empty();
   }
 
   /** Returns whether only this server knows what the owner defines. */

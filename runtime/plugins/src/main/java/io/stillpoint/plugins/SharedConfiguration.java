@@ -1,5 +1,6 @@
 package io.stillpoint.plugins;
 
+import io.stillpoint.api.backend.SettingDescription;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Declaration;
 import java.util.List;

@@ -29,7 +29,6 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.simulator.kernel.Kernel;
 import io.stillpoint.simulator.world.Network.Access;
 import io.stillpoint.support.concurrent.Stages;
-import io.stillpoint.support.config.InstanceSettings;
 import io.stillpoint.support.snapshot.PagedSnapshot;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -80,7 +79,7 @@ final class Connection implements StorageEngine, SnapshotEngine {
     properties.put(BackendProperties.PAUSE_BUDGET, 2_000);
     properties.put(BackendProperties.PERMITS, hasSnapshots() ? PERMITS : 0);
     properties.put(BackendProperties.SCAN_ORDER, likeCassandra ? ScanOrder.TOKEN : ScanOrder.KEY);
-    properties.put(InstanceSettings.PURGES_DELETED_ENTRIES, !likeCassandra);
+    properties.put(BackendProperties.PURGES_DELETED_ENTRIES, !likeCassandra);
     properties.put(BackendProperties.LOCATION, database.address());
     return properties;
   }

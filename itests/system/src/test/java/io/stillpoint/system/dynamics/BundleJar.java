@@ -61,6 +61,11 @@ public final class BundleJar {
    * Writes the bundle as a third-party backend, with its own symbolic name and configuration PID.
    */
   public static Path asVendor(Path to, String symbolicName) throws IOException {
+    return asVendor(to, symbolicName, "");
+  }
+
+  /** Also appends attributes, each with a leading semicolon, to the backend's capability. */
+  public static Path asVendor(Path to, String symbolicName, String attributes) throws IOException {
     return withHeaders(
         SQLITE,
         to,
@@ -68,7 +73,10 @@ public final class BundleJar {
             "Bundle-SymbolicName",
             symbolicName,
             "Provide-Capability",
-            "stillpoint.backend;pid=\"" + symbolicName + "\";stillpoint.backend=vendor"),
+            "stillpoint.backend;pid=\""
+                + symbolicName
+                + "\";stillpoint.backend=vendor"
+                + attributes),
         component -> component.replace("\"io.stillpoint.sqlite\"", "\"" + symbolicName + "\""));
   }
 
@@ -87,7 +95,7 @@ public final class BundleJar {
             "Bundle-Version",
             version,
             "Provide-Capability",
-            "stillpoint.backend;stillpoint.backend=acme;pid=com.acme;settings=io.stillpoint.postgres.Settings;schema="
+            "stillpoint.backend;stillpoint.backend=acme;pid=com.acme;settings=io.stillpoint.postgres.Settings$Provider;schema="
                 + schema),
         "com.acme",
         defect);

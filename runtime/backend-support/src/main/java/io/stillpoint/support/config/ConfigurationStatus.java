@@ -1,5 +1,6 @@
 package io.stillpoint.support.config;
 
+import io.stillpoint.api.backend.InstanceConfiguration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -8,33 +9,21 @@ import org.osgi.framework.ServiceRegistration;
 
 /**
  * Publishes what is wrong with one component's configuration, for the {@code configuration} health
- * check (OPS-5). It uses service properties only, because each bundle has its own copy of this
- * class. Problems are sentences that name the key, and must not contain secrets. Thread-safe.
+ * check (OPS-5). {@link InstanceConfiguration} defines the service. Problems are sentences that
+ * name the key, and must not contain secrets. Thread-safe.
  */
 public final class ConfigurationStatus implements AutoCloseable {
-  /** String: the PID of the configuration. */
-  public static final String PID = "stillpoint.configuration.pid";
-
-  /** String: the problem. */
-  public static final String PROBLEM = "stillpoint.configuration.problem";
-
-  /** Boolean: whether the component has any valid settings to run on. */
-  public static final String USABLE = "stillpoint.configuration.usable";
-
-  /**
-   * A key that makes an instance check its configuration without opening its database. The server
-   * adds it to a trial.
-   */
-  public static final String VALIDATE_ONLY = ".validateOnly";
-
-  /** Part of the PID of every trial. */
-  public static final String TRIAL_MARK = "~.trial.";
+  // The launcher reads these too, and does not have the SPI.
+  public static final String PID = InstanceConfiguration.PROBLEM_PID;
+  public static final String PROBLEM = InstanceConfiguration.PROBLEM;
+  public static final String USABLE = InstanceConfiguration.USABLE;
 
   /**
    * Selects the services of a trial: a temporary instance that tests a changed configuration next
    * to the running one. The engine ignores them.
    */
-  public static final String TRIAL_FILTER = "(service.pid=*" + TRIAL_MARK + "*)";
+  public static final String TRIAL_FILTER =
+      "(service.pid=*" + InstanceConfiguration.TRIAL_MARK + "*)";
 
   private final @Nullable BundleContext context;
   private final String pid;

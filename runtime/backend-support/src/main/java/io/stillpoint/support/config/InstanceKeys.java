@@ -4,6 +4,7 @@ import static io.stillpoint.support.config.SettingTypes.integer;
 import static io.stillpoint.support.config.SettingTypes.matching;
 import static io.stillpoint.support.config.SettingTypes.millis;
 
+import io.stillpoint.api.backend.InstanceConfiguration;
 import java.time.Duration;
 
 /** Declares the settings of every backend instance. A backend's schema includes {@link #SCHEMA}. */
@@ -15,7 +16,9 @@ public final class InstanceKeys {
       matching("[A-Za-z0-9_-]{1,64}", "1 to 64 letters, digits, '-' and '_'");
 
   public static final Setting<String> INSTANCE =
-      SCHEMA.declare("instance", NAME).describedAs("The instance's name, unique in the server.");
+      SCHEMA
+          .declare(InstanceConfiguration.NAME, NAME)
+          .describedAs("The instance's name, unique in the server.");
 
   public static final Setting<Integer> CONCURRENCY = declareConcurrency(SCHEMA, 64);
 

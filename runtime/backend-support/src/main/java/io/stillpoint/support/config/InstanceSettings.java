@@ -11,24 +11,6 @@ import java.util.TreeSet;
  * {@link InstanceKeys} declares their keys.
  */
 public interface InstanceSettings {
-  /**
-   * An optional service property: the absolute path of a local file or folder that the instance
-   * writes. The server reports when its disk is full or read-only.
-   */
-  String PATH_PROPERTY = "stillpoint.path";
-
-  /** The service property for {@link #databaseHosts}: sorted, and separated by commas. */
-  String DATABASE_HOSTS = "stillpoint.databaseHosts";
-
-  /** The Boolean service property for {@link #purgesDeletedEntries}. */
-  String PURGES_DELETED_ENTRIES = "stillpoint.purgesDeletedEntries";
-
-  /**
-   * An optional Boolean service property: an open snapshot takes a slot as well as a permit
-   * (LITE-3). The backend must then count its open snapshots in {@code Limits.freeSlots}.
-   */
-  String SNAPSHOTS_TAKE_SLOTS = "stillpoint.snapshotsTakeSlots";
-
   /** Returns the instance name. */
   String instance();
 
@@ -60,10 +42,7 @@ public interface InstanceSettings {
     return true;
   }
 
-  /**
-   * Returns whether deleted entries soon stop slowing range reads, as in a B-tree. If not, as in an
-   * LSM store, the engine alters a table with a change log regularly, so that it can skip them.
-   */
+  /** See {@link BackendProperties#PURGES_DELETED_ENTRIES}. */
   default boolean purgesDeletedEntries() {
     return false;
   }
@@ -79,9 +58,9 @@ public interface InstanceSettings {
         slots(),
         BackendProperties.DURABLE,
         durable(),
-        PURGES_DELETED_ENTRIES,
+        BackendProperties.PURGES_DELETED_ENTRIES,
         purgesDeletedEntries(),
-        DATABASE_HOSTS,
+        BackendProperties.DATABASE_HOSTS,
         String.join(",", new TreeSet<>(databaseHosts())),
         BackendProperties.CONTROL_PLANE_DELAY,
         controlPlaneDelay().toMillis());

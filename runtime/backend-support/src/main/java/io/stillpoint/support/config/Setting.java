@@ -1,6 +1,6 @@
 package io.stillpoint.support.config;
 
-import java.util.Map;
+import io.stillpoint.api.backend.SettingDescription;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -123,34 +123,29 @@ public final class Setting<T> {
   }
 
   /** Returns this setting's element of {@link SettingsSchema#describe}. */
-  Map<String, String> describe() {
-    return Map.of(
-        "key",
+  SettingDescription describe() {
+    return new SettingDescription(
         key,
-        "required",
-        Boolean.toString(isRequired()),
-        "default",
-        Objects.toString(declared.defaultText, Objects.toString(declared.whenAbsent, "")),
-        "allowed",
+        isRequired(),
+        withoutMarkdown(
+            Objects.toString(declared.defaultText, Objects.toString(declared.whenAbsent, ""))),
         allowed(),
-        "description",
-        description,
-        "role",
-        declared.role.name());
+        withoutMarkdown(description),
+        SettingDescription.Role.valueOf(declared.role.name()));
   }
 
-  /** What a value gives access to. It decides whether a remote operator may set it. */
+  /** Removes the links and code marks from a setting's text. */
+  public static String withoutMarkdown(String text) {
+    return text.replaceAll("\\[([^]]*)]\\([^)]*\\)|`", "$1");
+  }
+
+  /** Repeats {@link SettingDescription.Role} for the launcher, which does not have the SPI. */
   public enum Role {
     PLAIN,
-    /**
-     * A reference to a secret. This is the default for a {@linkplain SettingTypes#secret secret}.
-     */
+    /** The default for a {@linkplain SettingTypes#secret secret}. */
     SECRET,
-    /** Decides where secrets are sent, or how they are protected on the way. */
     ADDRESS,
-    /** Names a file, or anything else that the server uses with its own rights. */
     RESOURCE,
-    /** Belongs to one server, and cannot be shared. */
     PER_SERVER
   }
 

@@ -1,5 +1,6 @@
 package io.stillpoint.support.config;
 
+import io.stillpoint.api.backend.SettingDescription;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -100,12 +101,8 @@ public final class SettingsSchema {
     return new SettingValues(this, configuration, overrides);
   }
 
-  /**
-   * Describes the settings for help and forms, in the order of their declaration. The result has
-   * only types of the JDK, because each bundle has its own copy of this class. The keys are {@code
-   * key}, {@code required}, {@code default}, {@code allowed}, {@code description} and {@code role}.
-   */
-  public List<Map<String, String>> describe() {
+  /** Describes the settings for a {@code SettingsProvider}, in the order of their declaration. */
+  public List<SettingDescription> describe() {
     return settings().stream().map(Setting::describe).toList();
   }
 

@@ -15,11 +15,7 @@ import org.osgi.framework.BundleContext;
  * framework without the engine, such as the TCK's, has no evidence.
  */
 abstract class EvidenceListener implements StatusListener {
-  private static final String ENGINE = "io.stillpoint.engine";
   private static final String NOT_RUNNING = "The engine is not running.";
-
-  /** Owns the shared notes. No instance can have this name. */
-  private static final String ALL_INSTANCES = "";
 
   private final BundleContext context;
   private final String instance;
@@ -29,7 +25,9 @@ abstract class EvidenceListener implements StatusListener {
     this.context = context;
     this.instance = instance;
     hasEngine =
-        Stream.of(context.getBundles()).map(Bundle::getSymbolicName).anyMatch(ENGINE::equals);
+        Stream.of(context.getBundles())
+            .map(Bundle::getSymbolicName)
+            .anyMatch(LocalEvidence.ENGINE_BUNDLE::equals);
   }
 
   @Override
@@ -60,7 +58,7 @@ abstract class EvidenceListener implements StatusListener {
 
   @Override
   public Note sharedNote(String key) {
-    return note(ALL_INSTANCES, key);
+    return note(LocalEvidence.ALL_INSTANCES, key);
   }
 
   private Note note(String owner, String key) {

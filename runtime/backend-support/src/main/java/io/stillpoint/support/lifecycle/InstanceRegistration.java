@@ -1,6 +1,7 @@
 package io.stillpoint.support.lifecycle;
 
 import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.backend.InstanceConfiguration;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.backend.OnlineCopy;
 import io.stillpoint.api.backend.SchemaConsent;
@@ -84,10 +85,10 @@ public final class InstanceRegistration implements AutoCloseable {
     properties.put(Constants.SERVICE_PID, configuration.get(Constants.SERVICE_PID));
     String pid = String.valueOf(configuration.get(Constants.SERVICE_PID));
     configurationStatus = new ConfigurationStatus(context, pid);
-    trial = pid.contains(ConfigurationStatus.TRIAL_MARK);
-    String folder = context.getProperty("stillpoint.data");
+    trial = pid.contains(InstanceConfiguration.TRIAL_MARK);
+    String folder = context.getProperty(BackendProperties.DATA_FOLDER);
     Path dataFolder = folder == null ? null : Path.of(folder);
-    boolean mayOpen = !configuration.containsKey(ConfigurationStatus.VALIDATE_ONLY);
+    boolean mayOpen = !configuration.containsKey(InstanceConfiguration.VALIDATE_ONLY);
     instance = start(factory, values, dataFolder, new Listener(context, name, mayOpen));
     synchronized (this) {
       properties.putAll(instance.serviceProperties());

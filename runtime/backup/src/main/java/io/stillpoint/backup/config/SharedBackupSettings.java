@@ -1,5 +1,6 @@
 package io.stillpoint.backup.config;
 
+import io.stillpoint.api.backend.SettingDescription;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.SharedSettings;
@@ -43,7 +44,7 @@ public final class SharedBackupSettings implements SharedSettings {
   }
 
   @Override
-  public List<Map<String, String>> describe() {
+  public List<SettingDescription> describe() {
     return BackupSettings.SCHEMA.describe();
   }
 

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.admin;
 
+import io.stillpoint.api.backend.SettingDescription;
 import java.util.List;
 import java.util.Map;
 import org.osgi.annotation.versioning.ProviderType;
@@ -13,8 +14,8 @@ public interface SharedSettings {
   /** Returns what precedes its keys in commands, such as {@code backup.}; may be empty. */
   String prefix();
 
-  /** Returns the result of {@code SettingsSchema.describe}. */
-  List<Map<String, String>> describe();
+  /** Describes its keys, without the prefix. */
+  List<SettingDescription> describe();
 
   /**
    * Checks that a whole configuration can be loaded. Does not block.

@@ -2,9 +2,9 @@ package io.stillpoint.engine.catalog;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
-import io.stillpoint.support.config.InstanceSettings;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +32,7 @@ class PlacementMetricsTest {
 
   private static Map<String, Object> properties(String instance, String hosts) {
     Map<String, Object> properties = TestEngine.properties(instance);
-    properties.put(InstanceSettings.DATABASE_HOSTS, hosts);
+    properties.put(BackendProperties.DATABASE_HOSTS, hosts);
     return properties;
   }
 }

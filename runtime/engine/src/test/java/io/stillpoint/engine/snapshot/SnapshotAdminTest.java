@@ -45,7 +45,6 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.Throughput;
-import io.stillpoint.support.config.InstanceSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -506,7 +505,7 @@ class SnapshotAdminTest {
     table("Numbers", 3);
     Map<String, Object> properties = new HashMap<>(PROPERTIES);
     properties.put(BackendProperties.SLOTS, 1);
-    properties.put(InstanceSettings.SNAPSHOTS_TAKE_SLOTS, true);
+    properties.put(BackendProperties.SNAPSHOTS_TAKE_SLOTS, true);
     backends.services().updateStorage(backend.storage(), properties);
     ExportRequest request = ExportRequest.of(ACCOUNT, "Numbers", folder.resolve("a"));
     try (JobBudget.Claim swap =

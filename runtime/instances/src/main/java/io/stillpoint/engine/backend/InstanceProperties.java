@@ -5,7 +5,6 @@ import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.backend.Objection;
 import io.stillpoint.api.backend.ScanOrder;
 import io.stillpoint.api.backend.UpdateMode;
-import io.stillpoint.support.config.InstanceSettings;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
@@ -19,7 +18,7 @@ import org.osgi.framework.Constants;
  * @param name the instance name
  * @param reason why the instance is not serving; may be empty
  * @param location the database, as the backend describes it; empty if it does not
- * @param databaseHosts see {@link InstanceSettings#DATABASE_HOSTS}; empty if undeclared
+ * @param databaseHosts see {@link BackendProperties#DATABASE_HOSTS}; empty if undeclared
  */
 public record InstanceProperties(
     String name,
@@ -70,7 +69,7 @@ public record InstanceProperties(
           (int) Math.max(1, number(properties, BackendProperties.CONCURRENCY, 64)),
           (int) Math.max(0, number(properties, BackendProperties.PERMITS, 0)),
           slots > 0 ? slots : DEFAULT_SLOTS,
-          flag(properties, InstanceSettings.SNAPSHOTS_TAKE_SLOTS));
+          flag(properties, BackendProperties.SNAPSHOTS_TAKE_SLOTS));
     }
   }
 
@@ -92,7 +91,7 @@ public record InstanceProperties(
       return new Behavior(
           choice(properties, BackendProperties.UPDATE_MODE, UpdateMode.EXCLUSIVE),
           flag(properties, BackendProperties.NON_BLOCKING),
-          flag(properties, InstanceSettings.PURGES_DELETED_ENTRIES),
+          flag(properties, BackendProperties.PURGES_DELETED_ENTRIES),
           choice(properties, BackendProperties.SCAN_ORDER, ScanOrder.TOKEN),
           Duration.ofMillis(Math.max(0, delay)),
           Duration.ofMillis(Math.max(MIN_PAUSE_MILLIS, Math.min(MAX_PAUSE_MILLIS, pause))));
@@ -120,7 +119,7 @@ public record InstanceProperties(
         text(properties, BackendProperties.BACKEND, ""),
         Provider.of(properties),
         text(properties, BackendProperties.LOCATION, ""),
-        text(properties, InstanceSettings.DATABASE_HOSTS, ""),
+        text(properties, BackendProperties.DATABASE_HOSTS, ""),
         flag(properties, BackendProperties.DURABLE),
         choice(properties, BackendProperties.STATUS, InstanceStatus.SERVING),
         Optional.of(text(properties, BackendProperties.STATUS_REASON, ""))

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.backend;
 
+import io.stillpoint.api.backend.SettingDescription;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.SharedSettings;
 import io.stillpoint.engine.backend.settings.EngineSettings;
@@ -36,7 +37,7 @@ public final class SharedEngineSettings implements SharedSettings {
   }
 
   @Override
-  public List<Map<String, String>> describe() {
+  public List<SettingDescription> describe() {
     return EngineSettings.SCHEMA.describe();
   }
 

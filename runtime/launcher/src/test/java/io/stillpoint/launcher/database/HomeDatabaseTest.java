@@ -34,7 +34,7 @@ class HomeDatabaseTest {
   void passesNoSettingOfMongoDbToItsDriver() {
     assertEquals(
         io.stillpoint.mongodb.Settings.SCHEMA.describe().stream()
-            .map(setting -> setting.get("key"))
+            .map(setting -> setting.key())
             .collect(Collectors.toSet()),
         HomeDatabase.MONGODB_KEYS);
   }

@@ -2,6 +2,7 @@ package io.stillpoint.plugins.config;
 
 import static io.stillpoint.server.config.ConfigurationProperties.ANY_BUNDLE;
 
+import io.stillpoint.api.backend.InstanceConfiguration;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.Owner;
@@ -47,10 +48,7 @@ record Configurations(BundleContext context, ConfigurationAdmin admin) {
 
   private static Running describe(Configuration configuration) {
     Dictionary<String, Object> properties = configuration.getProperties();
-    Owner owner =
-        new Owner(
-            Owner.Kind.valueOf((String) properties.get(ConfigurationProperties.OWNER_KIND)),
-            (String) properties.get(ConfigurationProperties.OWNER));
+    Owner owner = Owner.of(properties).orElseThrow();
     String pid = configuration.getPid();
     String factoryPid = configuration.getFactoryPid();
     Map<String, String> values = ConfigurationProperties.decode(FrameworkUtil.asMap(properties));
@@ -100,7 +98,7 @@ record Configurations(BundleContext context, ConfigurationAdmin admin) {
         admin.getFactoryConfiguration(definition.pid(), ".trial." + System.nanoTime(), ANY_BUNDLE);
     Map<String, Object> properties = ConfigurationProperties.encode(definition.values());
     if (validateOnly) {
-      properties.put(ConfigurationStatus.VALIDATE_ONLY, true);
+      properties.put(InstanceConfiguration.VALIDATE_ONLY, true);
     }
     trial.update(FrameworkUtil.asDictionary(properties));
     return trial;

@@ -1,10 +1,10 @@
 package io.stillpoint.plugins.config;
 
+import io.stillpoint.api.backend.SettingDescription;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.SharedSettings;
-import io.stillpoint.plugins.SettingDescription;
 import io.stillpoint.support.concurrent.Failures;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -43,7 +43,15 @@ public final class SettingsCatalog {
         component.pid(),
         pid ->
             component.describe().stream()
-                .map(each -> SettingDescription.of(component.prefix(), each))
+                .map(
+                    each ->
+                        new SettingDescription(
+                            component.prefix() + each.key(),
+                            each.required(),
+                            each.fallback(),
+                            each.allowed(),
+                            each.description(),
+                            each.role()))
                 .toList());
   }
 

@@ -1,5 +1,6 @@
 package io.stillpoint.plugins.jar;
 
+import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.support.config.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ public record PluginJar(
     List<Clause> imports,
     List<Clause> requirements,
     List<Clause> bundles) {
-  private static final String CAPABILITY = "stillpoint.backend";
+  private static final String CAPABILITY = BackendProperties.CAPABILITY;
 
   public PluginJar {
     backends = List.copyOf(backends);
@@ -109,8 +110,9 @@ public record PluginJar(
         symbolicName,
         version(headers, displayName),
         backends,
-        schema(attributes.getOrDefault("schema", "0"), displayName),
-        "offline".equals(attributes.get("upgrade")),
+        schema(attributes.getOrDefault(BackendProperties.CAPABILITY_SCHEMA, "0"), displayName),
+        BackendProperties.UPGRADE_OFFLINE.equals(
+            attributes.get(BackendProperties.CAPABILITY_UPGRADE)),
         sha256,
         Clause.parse(headers.getValue("Import-Package")),
         Clause.parse(headers.getValue("Require-Capability")),

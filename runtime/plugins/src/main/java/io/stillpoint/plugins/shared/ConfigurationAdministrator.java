@@ -1,5 +1,6 @@
 package io.stillpoint.plugins.shared;
 
+import io.stillpoint.api.backend.SettingDescription;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ChangeGuard;
@@ -15,7 +16,6 @@ import io.stillpoint.engine.admin.SharedSettings;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundles;
 import io.stillpoint.plugins.Owner;
-import io.stillpoint.plugins.SettingDescription;
 import io.stillpoint.plugins.SharedConfiguration;
 import io.stillpoint.plugins.config.ConfigurationModel;
 import io.stillpoint.plugins.config.ConfigurationReconciler;

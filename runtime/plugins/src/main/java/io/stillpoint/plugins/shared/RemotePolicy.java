@@ -1,8 +1,8 @@
 package io.stillpoint.plugins.shared;
 
+import io.stillpoint.api.backend.SettingDescription;
+import io.stillpoint.api.backend.SettingDescription.Role;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.plugins.SettingDescription;
-import io.stillpoint.plugins.SettingDescription.Role;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.stillpoint.plugins.shared;
 
+import io.stillpoint.api.backend.SettingDescription;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.plugins.SettingDescription;
 import io.stillpoint.plugins.SharedConfiguration.Edit;
 import java.util.HashMap;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.stillpoint.plugins.shared;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stillpoint.plugins.SettingDescription;
-import io.stillpoint.plugins.SettingDescription.Role;
+import io.stillpoint.api.backend.SettingDescription;
+import io.stillpoint.api.backend.SettingDescription.Role;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
