@@ -20,6 +20,7 @@ import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
 import io.stillpoint.plugins.BackendBundles;
 import io.stillpoint.plugins.BundleState;
+import io.stillpoint.plugins.Owner;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -135,8 +136,8 @@ public final class InstanceDiag extends ReadOnlyCommand {
 
   private static String adviceForProblem(List<Status> statuses) {
     return statuses.equals(List.of(Status.REFUSED))
-        ? "Follow the reason above. The server reloads changed files in etc/."
-        : "If this lasts, fix the cause above. The server retries automatically and reloads changed files in etc/.";
+        ? "Follow the reason above. Changed settings apply without a restart."
+        : "If this lasts, fix the cause above. The server retries automatically, also when the settings change.";
   }
 
   private static String adviceForAbsentInstance(
@@ -157,14 +158,19 @@ public final class InstanceDiag extends ReadOnlyCommand {
     if (forbidden.isPresent()) {
       return CommandException.failed(forbidden.get());
     }
-    String problem =
+    Optional<ConfiguredInstance> configured =
         bundles.withoutBundle().stream()
-            .filter(configured -> configured.instance().equals(instance))
-            .findFirst()
+            .filter(each -> each.instance().equals(instance))
+            .findFirst();
+    String problem =
+        configured
             .map(Instances::missingBackendMessage)
             .orElse(
-                "Instance '%s' is not configured. Create etc/<bundle>-<label>.cfg with the line instance=%s."
+                "Instance '%s' is not configured. Run instance:add, or create etc/<bundle>-<label>.cfg with the line instance=%s."
                     .formatted(instance, instance));
+    if (configured.isPresent() && configured.get().file().isEmpty()) {
+      return CommandException.failed(problem);
+    }
     String prefixes =
         bundles.all().stream()
             .map(backend -> backend.pid() + "-")
@@ -188,6 +194,12 @@ public final class InstanceDiag extends ReadOnlyCommand {
             configured ->
                 fields
                     .field("Configuration", configured.pid())
+                    .field(
+                        "Owner",
+                        configured
+                            .owner()
+                            .filter(owner -> owner.kind() != Owner.Kind.FILE)
+                            .map(Owner::name))
                     .field("File", configured.file())
                     .field("Configured keys", String.join(", ", configured.keys())));
     return fields

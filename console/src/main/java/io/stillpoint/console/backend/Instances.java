@@ -13,6 +13,7 @@ import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
 import io.stillpoint.plugins.BackendBundles;
 import io.stillpoint.plugins.BundleState;
+import io.stillpoint.plugins.Owner;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -95,10 +96,20 @@ public final class Instances {
   }
 
   static String missingBackendMessage(ConfiguredInstance configured) {
-    String source = configured.file().isEmpty() ? configured.pid() : configured.file();
-    return "No installed backend reads "
-        + source
-        + "; correct the file's name, or run backend:install.";
+    Owner owner = configured.owner().orElse(null);
+    if (owner == null) {
+      return "No installed backend reads " + configured.pid() + "; run backend:install.";
+    }
+    return switch (owner.kind()) {
+      case FILE ->
+          "No installed backend reads %s; correct the file's name, or run backend:install."
+              .formatted(configured.file());
+      case OPTION ->
+          "The backend that %s needs is not installed; run backend:install.".formatted(owner);
+      case DEPLOYMENT ->
+          "The deployment declares this instance, but its backend is not installed; run backend:install, or instance:remove %s."
+              .formatted(configured.instance());
+    };
   }
 
   private static String absenceReason(BackendBundle backend, ConfiguredInstance configured) {

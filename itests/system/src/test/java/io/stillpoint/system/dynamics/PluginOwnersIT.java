@@ -145,6 +145,26 @@ class PluginOwnersIT {
   }
 
   @Test
+  void blamesNoFileForAnInstanceOfTheDeployment() throws Exception {
+    Path jar = BundleJar.asVendor(jars.resolve("vendor.jar"), "com.example.vendor");
+    admin.shell("backend:install", jar.toString());
+    admin.shell("instance:add", "left", "--backend", "vendor", "path=" + jars.resolve("left.db"));
+    assertTrue(admin.shell("instance:diag", "left").contains("the deployment"));
+    admin.shell("backend:uninstall", "vendor");
+    for (String text :
+        List.of(
+            health("instances"),
+            admin.shell("backend:list"),
+            assertThrows(RuntimeException.class, () -> admin.shell("instance:diag", "left"))
+                .getMessage())) {
+      assertTrue(text.contains("instance:remove left"), text);
+      assertFalse(text.matches("(?is).*(file|etc/).*"), text);
+    }
+    admin.shell("instance:remove", "left");
+    Waits.until("health forgets the instance", () -> !health("instances").contains("left"));
+  }
+
+  @Test
   void holdsPinThroughARolloutAndThenFollowsIt() throws Exception {
     admin.shell("backend:install", jar("held", 1));
     admin.shell("backend:update", jar("held", 2), "--local");

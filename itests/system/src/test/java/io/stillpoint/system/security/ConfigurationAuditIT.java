@@ -79,6 +79,17 @@ class ConfigurationAuditIT {
   }
 
   @Test
+  void blamesNoFileForSettingsOfTheDeployment() throws Exception {
+    String file = "etc/io.stillpoint.backup.cfg";
+    List<String> before = results(file);
+    server.command("setting:set backup.gzipLevel=3");
+    assertResults("the deployment", "done");
+    server.command("setting:unset backup.gzipLevel");
+    assertResults("the deployment", "done", "done");
+    assertEquals(before, results(file));
+  }
+
+  @Test
   void recordsNewInstance() throws IOException {
     String file = "etc/io.stillpoint.sqlite-extra.cfg";
     save(file, "instance=extra\nmemory=true");

@@ -38,9 +38,8 @@ public record BackupSettings(
     Map<String, Bucket> buckets,
     List<Schedule> schedules) {
   public static final String PID = BackupKeys.PID;
-  public static final String FILE = "etc/" + PID + ".cfg";
 
-  /** The keys of {@value #FILE}. */
+  /** The keys of the configuration {@value #PID}. */
   public static final SettingsSchema SCHEMA =
       new SettingsSchema().include(LocationKeys.SCHEMA).include(Schedule.SCHEMA);
 

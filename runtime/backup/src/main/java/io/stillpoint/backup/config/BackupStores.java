@@ -96,6 +96,7 @@ public final class BackupStores {
 
   @Modified
   public void configure(Map<String, ?> properties) {
+    String source = status.received(properties);
     Map<String, String> configuration = ConfigurationProperties.decode(properties);
     String disabled = configuration.get(ConfigurationProperties.DISABLED);
     if (disabled != null) {
@@ -110,12 +111,13 @@ public final class BackupStores {
 
       problem = null;
       Optional<String> ignored = parsed.ignoredKeys(configuration);
-      ignored.ifPresent(warning -> LOG.warn("{}: {}", BackupSettings.FILE, warning));
+      ignored.ifPresent(warning -> LOG.warn("{}: {}", source, warning));
       status.accepted(ignored);
     } catch (IllegalArgumentException e) {
       String reason = Throwables.message(e);
       problem =
-          BackupSettings.FILE + " was rejected: " + reason + (reason.endsWith(".") ? "" : ".");
+          "The backup settings from %s were rejected: %s%s"
+              .formatted(source, reason, reason.endsWith(".") ? "" : ".");
       LOG.error("{}", problem);
       status.rejected(reason);
     }
@@ -250,7 +252,7 @@ public final class BackupStores {
 
   private static BackupStore encrypted(BackupStore store, BackupSettings from) {
     return new EncryptedStore(
-        store, from.encryptionKeys(), from.allowUnencrypted(), BackupSettings.FILE);
+        store, from.encryptionKeys(), from.allowUnencrypted(), "the backup settings");
   }
 
   /** Returns a bucket that the operator has opened to an account. */
@@ -264,9 +266,7 @@ public final class BackupStores {
       throw new BackupException(
           "The bucket '"
               + name
-              + "' is not configured for this account. The operator can add it to "
-              + BackupSettings.FILE
-              + ".");
+              + "' is not configured for this account. The operator can add it to the backup settings.");
     }
     return open(bucket.location());
   }

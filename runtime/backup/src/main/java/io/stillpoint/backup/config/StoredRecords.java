@@ -35,9 +35,7 @@ public final class StoredRecords {
       UnsupportedFormatException format = e.unsupportedFormat().orElseThrow(() -> e);
       throw new BackupException(
           format.messageAbout("The file " + key + " in the backup store " + store)
-              + " For new backups, set another store= in "
-              + BackupSettings.FILE
-              + ".",
+              + " For new backups, set another store= in the backup settings.",
           true,
           e);
     }

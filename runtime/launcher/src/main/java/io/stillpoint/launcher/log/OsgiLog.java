@@ -78,7 +78,7 @@ public final class OsgiLog extends ServiceTracker<LogReaderService, LogReaderSer
         component.group(1),
         badConfiguration ? cause.getMessage() : cause,
         badConfiguration
-            ? "correct its file in etc/, which is reloaded automatically"
+            ? "correct its settings, which are reloaded automatically"
             : "fix the cause, then update the bundle or restart the server; the stack trace "
                 + "is in the log");
     log.info("Stack trace:", thrown);

@@ -140,9 +140,11 @@ record ConfigurationPlanner(
   private Optional<String> emptiedStoreProblem(@Nullable Definition old, Definition wanted) {
     boolean emptied =
         model.localDefinition(wanted.subject()).map(file -> file.values().isEmpty()).orElse(true);
-    return old != null && emptied && !SettingGroup.BACKUP_STORE.isSetBy(wanted)
-        ? whyNeeded(old).map(why -> "The file is empty, but " + why)
-        : Optional.empty();
+    if (old == null || !emptied || SettingGroup.BACKUP_STORE.isSetBy(wanted)) {
+      return Optional.empty();
+    }
+    String change = old.owner().isLocal() ? "The file is empty" : "No store is declared";
+    return whyNeeded(old).map(why -> change + ", but " + why);
   }
 
   /** Checks the changed settings of {@code stillpoint.cfg} that refer to something outside it. */

@@ -73,6 +73,10 @@ public final class ConfigurationListing {
     Map<String, String> all = new HashMap<>();
     model.definitionsOf(Subject.settings(pid)).forEach(each -> all.putAll(each.values()));
     all.putAll(inEffect);
+    List<Owner> formerOwner =
+        Stream.ofNullable(reconciler.inEffect().get(Subject.settings(pid)))
+            .map(Definition::owner)
+            .toList();
     List<SettingSummary> summaries = new ArrayList<>();
     SettingTexts.shown(SettingsCatalog.withPrefix(component, all), catalog.describe(component))
         .forEach(
@@ -83,7 +87,7 @@ public final class ConfigurationListing {
               summaries.add(
                   new SettingSummary(
                       name,
-                      owners.isEmpty() ? List.of(Owner.file("etc/" + pid + ".cfg")) : owners,
+                      owners.isEmpty() ? formerOwner : owners,
                       inEffect.containsKey(key) ? Optional.of(value) : Optional.empty()));
             });
     return summaries;

@@ -3,6 +3,7 @@ package io.stillpoint.server.config;
 import io.stillpoint.server.audit.AuditEvent.Result;
 import io.stillpoint.support.config.ConfigurationStatus;
 import io.stillpoint.support.config.SettingValues;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -23,7 +24,7 @@ public final class ConfigurationTracker implements AutoCloseable {
       "The file is empty or was deleted. To return to the defaults, write only host=127.0.0.1.";
 
   private final ConfigurationStatus status;
-  private final String pid;
+  private String source;
   private boolean usable;
   private boolean started;
   private Optional<String> ignored = Optional.empty();
@@ -31,7 +32,19 @@ public final class ConfigurationTracker implements AutoCloseable {
   /** Creates a tracker without a problem. With a null context, it publishes nothing. */
   public ConfigurationTracker(@Nullable BundleContext context, String pid) {
     status = new ConfigurationStatus(context, pid);
-    this.pid = pid;
+    source = "etc/" + pid + ".cfg";
+  }
+
+  /**
+   * Notes who owns a configuration that has arrived, and returns that owner's name for messages.
+   * Only a component whose settings can come from elsewhere than its file needs this.
+   */
+  public synchronized String received(Map<String, ?> properties) {
+    // A deleted configuration has no owner, and is blamed on its last one.
+    if (properties.get(ConfigurationProperties.OWNER) instanceof String owner) {
+      source = owner;
+    }
+    return source;
   }
 
   /**
@@ -77,7 +90,7 @@ public final class ConfigurationTracker implements AutoCloseable {
 
   private void auditIfChange(Result result, String detail) {
     if (started) {
-      ConfigurationAudit.record("etc/" + pid + ".cfg", result, detail);
+      ConfigurationAudit.record(source, result, detail);
     }
     started = true;
   }

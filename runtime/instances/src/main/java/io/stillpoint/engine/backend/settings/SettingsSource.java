@@ -61,6 +61,7 @@ public final class SettingsSource {
   }
 
   private synchronized void configure(Map<String, ?> properties) {
+    String source = status.received(properties);
     Map<String, String> configuration = ConfigurationProperties.decode(properties);
     Optional<String> unknown = EngineSettings.SCHEMA.read(configuration).unknownKeys();
 
@@ -72,10 +73,10 @@ public final class SettingsSource {
       accepted = configuration;
       relocateHome(home);
       status.accepted(unknown);
-      unknown.ifPresent(warning -> LOG.warn("etc/stillpoint.cfg: {}", warning));
+      unknown.ifPresent(warning -> LOG.warn("{}: {}", source, warning));
     } catch (IllegalArgumentException e) {
       status.rejected(Throwables.message(e));
-      LOG.error("etc/stillpoint.cfg was rejected: {}", e.getMessage());
+      LOG.error("The settings from {} were rejected: {}", source, e.getMessage());
     }
   }
 
