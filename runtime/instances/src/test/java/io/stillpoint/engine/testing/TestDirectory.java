@@ -1,10 +1,14 @@
 package io.stillpoint.engine.testing;
 
+import io.stillpoint.api.backend.ScanOrder;
+import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.BackendServices;
 import io.stillpoint.engine.backend.InstanceAdmission;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.RequestSuspensions;
+import io.stillpoint.engine.backend.guard.BackendMonitor;
+import io.stillpoint.engine.backend.guard.GuardedStorage;
 import io.stillpoint.engine.backend.settings.DataFormatSource;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.DataFormat;
@@ -52,6 +56,14 @@ public final class TestDirectory extends BackendDirectory {
     this.suspensions = suspensions;
     admission = new InstanceAdmission(services);
     budget = new JobBudget(this, services, clock);
+  }
+
+  /** Returns a backend as the engine sees it, with values that have no checksums. */
+  public static StorageEngine guard(StorageEngine backend) {
+    DataFormatSource format = new DataFormatSource();
+    format.set(DataFormat.LATEST);
+    BackendMonitor monitor = new BackendMonitor("test", format, violation -> {});
+    return new GuardedStorage(backend, ScanOrder.TOKEN, monitor, Runnable::run);
   }
 
   public EngineClock clock() {

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.dynamodb.dispatch;
 
+import static io.stillpoint.engine.testing.TestDirectory.guard;
 import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -87,7 +88,7 @@ class ChangeLogTest {
       new ChangeLog(
           new TableHandle(
               TableDocument.decode(created.document()), created.revision(), Server.INSTANCE),
-          storage,
+          guard(storage),
           ChangeLogTest::deadline);
 
   @BeforeEach
@@ -623,7 +624,7 @@ class ChangeLogTest {
         new ChangeLog(
             new TableHandle(
                 TableDocument.decode(stored.document()), stored.revision(), Server.INSTANCE),
-            storage,
+            guard(storage),
             ChangeLogTest::deadline);
   }
 
@@ -663,7 +664,7 @@ class ChangeLogTest {
   }
 
   private void load(int space, List<Entry> entries) {
-    storage.load(log.table().at(), space, entries, deadline());
+    log.storage().load(log.table().at(), space, entries, deadline());
   }
 
   private void put(String key, int value) {

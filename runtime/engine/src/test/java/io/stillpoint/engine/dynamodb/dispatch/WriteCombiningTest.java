@@ -1,5 +1,6 @@
 package io.stillpoint.engine.dynamodb.dispatch;
 
+import static io.stillpoint.engine.testing.TestDirectory.guard;
 import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -472,7 +473,7 @@ class WriteCombiningTest {
   private ChangeLog log() {
     return new ChangeLog(
         new TableHandle(TableDocument.decode(table.document()), table.revision(), Server.INSTANCE),
-        sqlite.storage(),
+        guard(sqlite.storage()),
         WriteCombiningTest::deadline);
   }
 

@@ -401,16 +401,17 @@ class IndexBackfillTest {
 
     private List<Entry> space(StoredTable stored, int space) {
       return Stages.await(
-              backend.range(
-                  new RangeRequest(
-                      stored.at(),
-                      space,
-                      new KeyRange.OfSpace(null, null),
-                      1000,
-                      1 << 20,
-                      Fetch.VALUES,
-                      true),
-                  deadline()))
+              TestDirectory.guard(backend)
+                  .range(
+                      new RangeRequest(
+                          stored.at(),
+                          space,
+                          new KeyRange.OfSpace(null, null),
+                          1000,
+                          1 << 20,
+                          Fetch.VALUES,
+                          true),
+                      deadline()))
           .entries();
     }
 

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.table.swap;
 
 import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
+import static io.stillpoint.engine.testing.TestDirectory.guard;
 import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -920,7 +921,7 @@ class SwapTest {
   private ChangeLog logOn(String instance) {
     return new ChangeLog(
         server.copyOn(instance, "Music").toHandle(),
-        instances.get(instance).storage(),
+        guard(instances.get(instance).storage()),
         TableData::defaultDeadline);
   }
 
