@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /** Shows that the backend of the RocksDB mutants passes the TCK when it has no defect. */
 @Tag("slow")
@@ -41,6 +43,18 @@ class RocksContractTest extends BackendTck {
     public Opener opener() {
       String folder = path;
       return () -> new RocksStorage(Path.of(folder));
+    }
+
+    @Override
+    public boolean compact(Instance instance) throws IOException {
+      try {
+        var field = RocksStorage.class.getDeclaredField("db");
+        field.setAccessible(true);
+        ((RocksDB) field.get(instance)).compactRange();
+        return true;
+      } catch (ReflectiveOperationException | RocksDBException e) {
+        throw new IOException(e);
+      }
     }
 
     @Override

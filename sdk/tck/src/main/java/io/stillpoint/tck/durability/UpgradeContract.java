@@ -6,6 +6,7 @@ import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.Contracts;
 import io.stillpoint.tck.harness.PreviousVersion;
+import io.stillpoint.tck.model.ReadBack;
 import java.io.IOException;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -110,8 +111,8 @@ public abstract class UpgradeContract extends ContractTest {
   }
 
   private void verify(Instance version) {
-    new ReadBack(version, backendUnderTest().partitionOrder())
-        .requireTables(tables.model(), tables.ids());
+    new ReadBack("VEND-2/same-data", version, backendUnderTest().partitionOrder())
+        .requireTables(tables.model());
     metadata.verify(version);
   }
 

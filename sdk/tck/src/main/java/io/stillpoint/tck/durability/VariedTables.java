@@ -9,6 +9,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.Model;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,10 +63,6 @@ final class VariedTables {
     return model;
   }
 
-  List<TableId> ids() {
-    return List.copyOf(ids);
-  }
-
   /** Changes the latest table, fills a new one, and creates and deletes another. */
   void change(StorageEngine storage) {
     writer = storage;
@@ -74,7 +71,11 @@ final class VariedTables {
     }
     TableId id =
         model
-            .create(TableId.random(), "Varied_a.b-" + ids.size(), 1 + ((long) ids.size() << 32))
+            .create(
+                TableId.random(),
+                ids.size() % 2 == 0 ? ContractTest.ACCOUNT : ContractTest.OTHER_ACCOUNT,
+                "Varied_a.b-" + ids.size() / 2,
+                1 + ((long) ids.size() << 32))
             .id();
     ids.add(id);
     fill(id);

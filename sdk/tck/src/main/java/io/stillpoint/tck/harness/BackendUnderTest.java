@@ -42,6 +42,18 @@ public interface BackendUnderTest extends AutoCloseable {
     return Optional.empty();
   }
 
+  /**
+   * Does at once what the database otherwise does in the background to discard overwritten and
+   * deleted entries, such as a compaction or vacuum. Called between the steps of a test, after
+   * {@link StorageEngine#flush}. Snapshots may be open, and it must not wait for them.
+   *
+   * @param instance an open instance that {@link #open} has returned
+   * @return false if this is not implemented, which the report then mentions
+   */
+  default boolean compact(Instance instance) throws IOException {
+    return false;
+  }
+
   /** Returns whether the backend supports {@link StorageEngine#lock}. */
   default boolean locksKeys() {
     return false;

@@ -1,9 +1,9 @@
 package io.stillpoint.tck.harness;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.opentest4j.AssertionFailedError;
 
 /**
  * Assertions that report a stable ID, the violated rule and the observed value. Mutation tests use
@@ -25,28 +25,19 @@ public final class ContractAssertions {
     }
   }
 
-  /** Fails unless {@code actual} equals {@code expected}. */
+  /** Fails unless {@code actual} equals {@code expected}, and reports the first difference. */
   public static void requireEqual(
       String id, String rule, Object expected, @Nullable Object actual) {
-    require(id, rule, expected.equals(actual), () -> actual + ", not " + expected);
+    if (!expected.equals(actual)) {
+      throw new AssertionFailedError(
+          message(id, rule, Difference.of(expected, actual)), expected, actual);
+    }
   }
 
-  /** Like {@link #requireEqual}, but reports only the sizes and the first difference. */
+  /** Like {@link #requireEqual}, for lists. */
   public static void requireSameList(
       String id, String rule, List<?> expected, List<? extends @Nullable Object> actual) {
-    int index = Arrays.mismatch(expected.toArray(), actual.toArray());
-    require(
-        id,
-        rule,
-        index < 0,
-        () ->
-            "%d elements for %d; element %d is %s, not %s"
-                .formatted(
-                    actual.size(),
-                    expected.size(),
-                    index,
-                    index < actual.size() ? actual.get(index) : "missing",
-                    index < expected.size() ? expected.get(index) : "the end"));
+    requireEqual(id, rule, expected, actual);
   }
 
   /** Fails unless the call throws an exception of the given type, and returns that exception. */
@@ -66,7 +57,11 @@ public final class ContractAssertions {
   /** Creates the failure for a violated rule. The cause may be null. */
   public static AssertionError violation(
       String id, String rule, Object observed, @Nullable Throwable cause) {
-    return new AssertionError("[" + id + "] expected: " + rule + "; observed: " + observed, cause);
+    return new AssertionError(message(id, rule, observed), cause);
+  }
+
+  private static String message(String id, String rule, Object observed) {
+    return "[" + id + "] expected: " + rule + "; observed: " + observed;
   }
 
   /**

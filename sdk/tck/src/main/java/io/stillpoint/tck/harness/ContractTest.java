@@ -48,7 +48,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @ExtendWith({ResultRecorder.class, FailureExplainer.class})
 public abstract class ContractTest {
   /** The account that tests create tables in. */
-  protected static final String ACCOUNT = "000000000000";
+  public static final String ACCOUNT = "000000000000";
+
+  /** An account for tables whose names also exist in {@link #ACCOUNT}. */
+  public static final String OTHER_ACCOUNT = "000000000001";
 
   private final List<String> unobserved = new ArrayList<>();
   private final Work work = new Work();
@@ -154,6 +157,12 @@ public abstract class ContractTest {
 
   protected final boolean isDurable() {
     return backend.isDurable();
+  }
+
+  /** Lets the database flush and compact. Returns false if the harness cannot compact it. */
+  protected final boolean flushAndCompact() throws IOException {
+    storage().flush(defaultDeadline());
+    return backend.compact(instance);
   }
 
   /** Closes the instance and reopens it on the same database. */

@@ -51,6 +51,12 @@ public final class Contracts {
         Integer.getInteger("stillpoint.tck.workSeconds", isBusy() ? 60 : 180));
   }
 
+  /** Returns how long a snapshot is kept open. The default exceeds timeouts of a minute. */
+  public static Duration snapshotAge() {
+    return Duration.ofSeconds(
+        Integer.getInteger("stillpoint.tck.snapshotSeconds", isBusy() ? 6 : 65));
+  }
+
   /** Returns the name of the contract that a test class extends, or "" if there is none. */
   public static String name(Class<?> test) {
     for (Class<?> each = test; each != null; each = each.getSuperclass()) {

@@ -66,7 +66,7 @@ public final class Facts {
   static void add(
       Map<String, String> facts, StoredTable table, IntFunction<Collection<Entry>> spaces) {
     Set<Integer> numbers = new TreeSet<>(table.spaces());
-    facts.put(table.name() + " record", table.at() + " " + numbers + " " + text(table.document()));
+    facts.put(name(table) + " record", table.at() + " " + numbers + " " + text(table.document()));
     for (int space : numbers) {
       spaces.apply(space).forEach(entry -> facts.put(key(table, space, entry.key()), value(entry)));
     }
@@ -74,7 +74,7 @@ public final class Facts {
 
   /** Returns the key of an entry's fact. */
   public static String key(StoredTable table, int space, EntryKey key) {
-    return table.name()
+    return name(table)
         + " space "
         + space
         + " key "
@@ -89,11 +89,16 @@ public final class Facts {
     return text(entry.value()) + " by write " + entry.writeId().bytes().hex();
   }
 
+  private static String name(StoredTable table) {
+    return table.name()
+        + (table.account().equals(ContractTest.ACCOUNT) ? "" : " of account " + table.account());
+  }
+
   private static String text(Bytes bytes) {
     return bytes.length() <= 16 ? bytes.hex() : bytes.length() + " bytes #" + bytes.hashCode();
   }
 
-  /** Describes the first few differences. */
+  /** Describes the first difference. */
   public static String difference(Map<String, String> expected, Map<String, String> actual) {
     List<String> keys =
         Stream.concat(expected.keySet().stream(), actual.keySet().stream())
@@ -101,7 +106,7 @@ public final class Facts {
             .filter(key -> !Objects.equals(expected.get(key), actual.get(key)))
             .toList();
     return keys.stream()
-        .limit(3)
+        .limit(1)
         .map(
             key ->
                 key
@@ -109,6 +114,6 @@ public final class Facts {
                     + actual.getOrDefault(key, "absent")
                     + ", not "
                     + expected.getOrDefault(key, "absent"))
-        .collect(Collectors.joining(" | ", keys.size() + " differences: ", ""));
+        .collect(Collectors.joining("", "", " (the first of " + keys.size() + " differences)"));
   }
 }

@@ -58,13 +58,9 @@ public final class LargeEntries {
     return entries;
   }
 
-  /**
-   * Fails unless exactly the loaded entries were read, in any order. The message omits their
-   * values.
-   */
+  /** Fails unless exactly the loaded entries were read, in any order. */
   public static void requireAll(String id, String rule, List<Entry> loaded, List<Entry> read) {
-    ContractAssertions.requireEqual(id, rule, loaded.size(), read.size());
     List<Entry> sorted = read.stream().sorted(Comparator.comparing(Entry::key)).toList();
-    ContractAssertions.require(id, rule, loaded.equals(sorted), () -> "different entries");
+    ContractAssertions.requireSameList(id, rule, loaded, sorted);
   }
 }

@@ -24,6 +24,7 @@ import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -74,8 +75,20 @@ public final class Model {
     return space(at.table(), at.space()).get(at.key());
   }
 
-  /** Creates a table with one index. If the ID is being deleted, waits for that first. */
+  /** Returns the tables, ordered by account and name. */
+  public List<StoredTable> tables() {
+    return tables.values().stream()
+        .sorted(Comparator.comparing(StoredTable::account).thenComparing(StoredTable::name))
+        .toList();
+  }
+
+  /** Creates a table in the default account. */
   public StoredTable create(TableId id, String name, long revision) {
+    return create(id, ContractTest.ACCOUNT, name, revision);
+  }
+
+  /** Creates a table with one index. If the ID is being deleted, waits for that first. */
+  public StoredTable create(TableId id, String account, String name, long revision) {
     require(
         "DROP-6/gone",
         "a deleted table disappears",
@@ -86,8 +99,7 @@ public final class Model {
         () -> "it still exists after 30 s");
     Set<Integer> spaces = new HashSet<>(Spaces.FIXED);
     spaces.add(Spaces.FIRST_INDEX);
-    NewTable table =
-        new NewTable(id, ContractTest.ACCOUNT, name, spaces, Bytes.utf8(name), revision);
+    NewTable table = new NewTable(id, account, name, spaces, Bytes.utf8(name), revision);
     StoredTable created = storage.get().create(table, deadline());
     requireEqual(
         "DDB-1/model", "create returns the new record", StoredTable.created(table), created);
@@ -145,11 +157,7 @@ public final class Model {
     }
     CommitOutcome expected =
         batch.evaluate(change -> space(change.table(), change.space()).get(change.key()));
-    require(
-        "DDB-4/model",
-        "a commit has the model's outcome",
-        expected.equals(outcome),
-        () -> "%.600s, not %.600s".formatted(outcome, expected));
+    requireEqual("DDB-4/model", "a commit has the model's outcome", expected, outcome);
     if (outcome instanceof CommitOutcome.Applied) {
       for (Change change : batch.changes()) {
         NavigableMap<EntryKey, Entry> space = space(change.table(), change.space());

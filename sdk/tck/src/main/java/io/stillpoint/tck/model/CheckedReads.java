@@ -97,7 +97,7 @@ public final class CheckedReads {
     }
     requireSameList(
         "DDB-3/model-entries",
-        "the model's page for " + request,
+        "a page has the model's entries, for " + request,
         expected.entries(),
         actual.entries());
     boolean isFull =

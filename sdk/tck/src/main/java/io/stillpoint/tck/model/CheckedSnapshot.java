@@ -13,13 +13,13 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.tck.harness.Model;
 import io.stillpoint.tck.snapshot.Drain;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** An open snapshot, and what the model held when it was opened. Reads the items last. */
-final class CheckedSnapshot implements AutoCloseable {
+public final class CheckedSnapshot implements AutoCloseable {
   private final TableSnapshot snapshot;
   private final StoredTable table;
   private final boolean anyOrder;
@@ -29,7 +29,8 @@ final class CheckedSnapshot implements AutoCloseable {
   private List<Entry> expected;
   private @Nullable EntryCursor cursor;
 
-  CheckedSnapshot(
+  /** Opens a snapshot, of which {@code firstSpace} is read before the items. */
+  public CheckedSnapshot(
       SnapshotEngine engine, Model model, TableId id, int firstSpace, boolean anyOrder) {
     this.anyOrder = anyOrder;
     table = model.table(id);
@@ -55,8 +56,18 @@ final class CheckedSnapshot implements AutoCloseable {
     return cursor;
   }
 
-  void readOne() {
-    Optional.ofNullable(cursor().next()).ifPresent(read::add);
+  /** Reads an entry, and checks it at once, because the snapshot may expire before its end. */
+  public void readOne() {
+    Entry entry = cursor().next();
+    if (entry != null) {
+      int index = Collections.binarySearch(expected, entry, Comparator.comparing(Entry::key));
+      requireSameList(
+          "CONF-6/model-snapshot",
+          "a snapshot returns space " + space + " as of its open call",
+          index < 0 ? List.of() : List.of(expected.get(index)),
+          List.of(entry));
+      read.add(entry);
+    }
   }
 
   /** Finishes the first space, and reads one item. */
@@ -69,7 +80,8 @@ final class CheckedSnapshot implements AutoCloseable {
     readOne();
   }
 
-  void finish() {
+  /** Reads the rest, and fails the test unless nothing was missing or changed. */
+  public void finish() {
     advanceToItems();
     finishSpace();
   }

@@ -154,12 +154,14 @@ public final class Generator {
     List<ReadKey> written = changes.stream().map(Writes::address).toList();
     rejections.staleWrite(scenario.write(), changes);
     rejections.mismatchAtEnd(changes);
+    settle(scenario.event());
     readByKey(written);
 
     try (OpenSnapshots snapshots = snapshots(scenario.snapshots(), space)) {
       snapshots.beforeWrite();
       pager.next();
       writes.apply(scenario.write(), changes);
+      settle(scenario.event());
       pager.next();
       readByKey(written);
       snapshots.afterWrite();
@@ -285,6 +287,17 @@ public final class Generator {
     }
   }
 
+  /** Moves the writes so far out of the database's memory, if the scenario is about that. */
+  private void settle(Event event) throws IOException {
+    if (event == Event.FLUSH || event == Event.COMPACT) {
+      trail.add(() -> "flush");
+      writer().flush(Model.deadline());
+    }
+    if (event == Event.COMPACT && backend.compact(instances.all().get(writerNumber))) {
+      trail.add(() -> "compact");
+    }
+  }
+
   /** Makes the event happen between a first page and a second. */
   private void interrupt(Event event, Pager pager, OpenSnapshots snapshots) throws IOException {
     pager.rewind();
@@ -293,7 +306,7 @@ public final class Generator {
     trail.add(event::name);
     switch (event) {
       case NONE -> {}
-      case FLUSH -> writer().flush(Model.deadline());
+      case FLUSH, COMPACT -> settle(event);
       case ALTER -> tables.alter();
       case REPLACE_INDEX -> {
         snapshots.beforeDrop(backend.snapshotBehavior().onIndexDrop());

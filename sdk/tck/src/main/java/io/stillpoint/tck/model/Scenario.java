@@ -81,7 +81,10 @@ record Scenario(
   /** What happens before the last pages are read. */
   enum Event {
     NONE,
+    /** A flush, which also precedes and follows the write. */
     FLUSH,
+    /** Like {@link #FLUSH}, each time followed by a compaction. */
+    COMPACT,
     ALTER,
     REPLACE_INDEX,
     RECREATE_TABLE,

@@ -1,5 +1,8 @@
 package io.stillpoint.tck.model;
 
+import static io.stillpoint.tck.harness.ContractTest.ACCOUNT;
+import static io.stillpoint.tck.harness.ContractTest.OTHER_ACCOUNT;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
@@ -14,7 +17,8 @@ import java.util.UUID;
 
 /**
  * The table that the scenarios work on, and its two neighbors. Their IDs, names and space numbers
- * are adjacent or prefixes of each other in common encodings.
+ * are adjacent or prefixes of each other in common encodings. The first neighbor has the main
+ * table's name, in another account.
  */
 final class Tables {
   /** The spaces besides the items that are not derived. */
@@ -29,10 +33,9 @@ final class Tables {
     this.model = model;
     this.choices = choices;
     long prefix = UUID.randomUUID().getMostSignificantBits();
-    for (long suffix = 0xFE; suffix <= 0x100; suffix++) {
-      ids.add(
-          model.create(new TableId(new UUID(prefix, suffix)), "T".repeat(3 + ids.size()), 2).id());
-    }
+    ids.add(model.create(new TableId(new UUID(prefix, 0xFE)), ACCOUNT, "TTT", 2).id());
+    ids.add(model.create(new TableId(new UUID(prefix, 0xFF)), OTHER_ACCOUNT, "TTT", 2).id());
+    ids.add(model.create(new TableId(new UUID(prefix, 0x100)), OTHER_ACCOUNT, "TTTT", 2).id());
   }
 
   TableId main() {
@@ -67,6 +70,6 @@ final class Tables {
     StoredTable old = model.table(main());
     model.delete(main());
     whileDeleted.run();
-    model.create(main(), old.name(), old.revision() + 1000);
+    model.create(main(), old.account(), old.name(), old.revision() + 1000);
   }
 }

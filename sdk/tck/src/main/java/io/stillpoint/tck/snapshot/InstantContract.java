@@ -1,6 +1,7 @@
 package io.stillpoint.tck.snapshot;
 
 import static io.stillpoint.tck.harness.ContractAssertions.require;
+import static io.stillpoint.tck.harness.ContractAssertions.requireSameList;
 
 import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.error.LimitExceededException;
@@ -185,11 +186,11 @@ public abstract class InstantContract extends SnapshotContractTest {
   }
 
   private static void requireAll(Collection<Entry> stored, List<Entry> read) {
-    require(
+    requireSameList(
         "CONF-6/complete",
         "a snapshot or scan returns each of " + stored.size() + " entries once, as of its start",
-        read.stream().sorted(Comparator.comparing(Entry::key)).toList().equals(List.copyOf(stored)),
-        () -> read.size() + " entries, or wrong ones");
+        List.copyOf(stored),
+        read.stream().sorted(Comparator.comparing(Entry::key)).toList());
   }
 
   /** Unlike the engine, does not parse the document. */

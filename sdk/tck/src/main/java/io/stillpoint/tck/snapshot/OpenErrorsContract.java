@@ -7,11 +7,13 @@ import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.Contracts;
+import io.stillpoint.tck.harness.Model;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,11 +40,12 @@ public abstract class OpenErrorsContract extends SnapshotContractTest {
   @Test
   void rejectsSnapshotOfMissingTable() {
     indexedTable("Cities");
+    new Model(this::storage).create(TableId.random(), OTHER_ACCOUNT, "Towns", 1);
     int free = freePermits();
     TableNotFoundException thrown =
         requireOpenFails(
             "SNAP-6/missing",
-            "a missing table throws TableNotFoundException",
+            "a table that only another account has throws TableNotFoundException",
             TableNotFoundException.class,
             "Towns");
     ContractAssertions.require(

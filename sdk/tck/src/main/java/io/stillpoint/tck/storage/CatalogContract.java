@@ -12,13 +12,21 @@ import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.ContractTest;
+import io.stillpoint.tck.harness.Contracts;
+import io.stillpoint.tck.harness.Model;
+import io.stillpoint.tck.model.ReadBack;
+import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -75,6 +83,73 @@ public abstract class CatalogContract extends ContractTest {
     NewTable other =
         new NewTable(TableId.random(), "111111111111", "Music", Spaces.FIXED, text("other"));
     assertEquals("111111111111", storage().create(other, defaultDeadline()).account());
+  }
+
+  /** Each table has entries of its own, so that any call that takes one for another is wrong. */
+  @Test
+  @Tag(Contracts.FULL)
+  void keepsSimilarAccountsAndNamesApart() throws IOException {
+    Model model = new Model(this::storage);
+    // An account may exceed 32 bits, and these two have the same last 32.
+    for (String account : List.of(OTHER_ACCOUNT, "999999999999", ACCOUNT, "004294967296")) {
+      createFilled(model, account, "Music");
+    }
+    // These collide by case, by prefix, in a pattern, as identifiers or in a short column.
+    String stem = "M".repeat(254);
+    for (String name : List.of("music", "Mus", "Mu_ic", "Mu.ic", "Mu-ic", stem + 1, stem + 2)) {
+      createFilled(model, ACCOUNT, name);
+    }
+    requireTables(model);
+    requireNoSnapshot(OTHER_ACCOUNT, "music");
+    requireNoSnapshot("222222222222", "Music");
+    requireNoSnapshot(ACCOUNT, "MUSIC");
+    requireNoSnapshot(ACCOUNT, "Musi");
+
+    // Of the tables named Music, one is deleted and one loses its index. Two stay as they are.
+    List<StoredTable> namesakes =
+        model.tables().stream().filter(table -> table.name().equals("Music")).toList();
+    model.delete(namesakes.get(0).id());
+    awaitDeleted(namesakes.get(0).id());
+    ContractAssertions.requireEqual(
+        "DDB-1/similar-names",
+        "a delete removes one table",
+        model.tables(),
+        storage().tables(defaultDeadline()));
+    model.alter(namesakes.get(1).id(), text("v2"), Set.of());
+    requireNoSnapshot(ACCOUNT, "Music");
+    assertThrows(
+        TableInUseException.class,
+        () -> model.create(TableId.random(), OTHER_ACCOUNT, "Music", 1),
+        "[DDB-1/similar-names] a delete frees the name in one account only");
+    createFilled(model, ACCOUNT, "Music");
+    flushAndCompact();
+    if (isDurable()) {
+      reopen();
+    }
+    requireTables(model);
+  }
+
+  private static void createFilled(Model model, String account, String name) {
+    TableId id = model.create(TableId.random(), account, name, 1).id();
+    EntryKey key = key("p", "s");
+    Entry item = new Entry(key, WriteId.fresh(), Model.value(key, text(account + name)));
+    model.loadItems(id, Spaces.FIRST_INDEX, List.of(item));
+  }
+
+  private void requireTables(Model model) {
+    new ReadBack("DDB-1/similar-names", instance(), backendUnderTest().partitionOrder())
+        .requireTables(model);
+  }
+
+  private void requireNoSnapshot(String account, String name) {
+    if (backendUnderTest().snapshotBehavior().supported()) {
+      TableNotFoundException unused =
+          ContractAssertions.requireThrows(
+              "DDB-1/similar-names",
+              "a snapshot of " + name + " is not found in account " + account + ", which lacks it",
+              TableNotFoundException.class,
+              () -> snapshotEngine().openTableSnapshot(account, name, defaultDeadline()).close());
+    }
   }
 
   @Test

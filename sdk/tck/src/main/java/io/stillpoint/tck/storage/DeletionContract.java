@@ -10,6 +10,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.ContractTest;
+import io.stillpoint.tck.harness.Model;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -99,6 +100,8 @@ public abstract class DeletionContract extends ContractTest {
             "reusing the name of a DELETING table throws TableInUseException",
             TableInUseException.class,
             () -> createTable("Music"));
+    // The name is taken in one account only.
+    new Model(this::storage).create(TableId.random(), OTHER_ACCOUNT, "Music", 1);
   }
 
   @Test

@@ -43,11 +43,12 @@ import io.stillpoint.tck.harness.LargeEntries;
 import io.stillpoint.tck.harness.Model;
 import io.stillpoint.tck.model.Boundaries;
 import io.stillpoint.tck.model.CheckedReads;
+import io.stillpoint.tck.model.CheckedSnapshot;
+import io.stillpoint.tck.model.ReadBack;
 import io.stillpoint.tck.snapshot.Drain;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,9 @@ public abstract class ExtremesContract extends ContractTest {
   /** The item size in every header, so that the size of a large space overflows 32 bits. */
   private static final int ITEM_SIZE = 400_000;
 
+  /** An item's JSON can reach 4 MB, to which the engine adds up to 20 bytes for a checksum. */
+  private static final int LARGEST_CONTENT = (4 << 20) + 20;
+
   private final Model model = new Model(this::storage);
   private final TableId id = TableId.random();
   private CheckedReads reads;
@@ -86,7 +90,7 @@ public abstract class ExtremesContract extends ContractTest {
 
   /** The checks share one test, because loading the entries takes longest. */
   @Test
-  void readsAndRemovesLargeSpace() {
+  void readsAndRemovesLargeSpace() throws IOException {
     Bytes wide = text("p5 wide");
     // Every fifth entry has a partition of its own. The others share one, which sorts among those.
     grow(
@@ -96,6 +100,7 @@ public abstract class ExtremesContract extends ContractTest {
         (from, to) ->
             model.loadItems(
                 id, INDEX, entries(from, to, i -> i % 5 == 0 ? key("p" + i, "") : key(wide, i))));
+    flushAndCompact();
 
     for (int space : List.of(Spaces.ITEMS, INDEX)) {
       List<Entry> all = inScanOrder(space);
@@ -109,22 +114,12 @@ public abstract class ExtremesContract extends ContractTest {
       requireSize(space, all);
     }
 
-    if (backendUnderTest().snapshotBehavior().supported()) {
-      try (TableSnapshot snapshot =
-          snapshotEngine().openTableSnapshot(ACCOUNT, "Extremes", defaultDeadline())) {
-        requireSameList(
-            "CONF-6/large-index",
-            "a snapshot returns a whole index",
-            List.copyOf(model.space(id, INDEX).values()),
-            Drain.all(snapshot.entries(INDEX), "index entries").stream()
-                .sorted(Comparator.comparing(Entry::key))
-                .toList());
-      }
-    }
+    requireSnapshot(id, INDEX);
     requirePageBehindDeletedEntries(wide);
 
     model.delete(id);
     model.create(id, "Extremes", 1000);
+    flushAndCompact();
     for (int space : List.of(Spaces.ITEMS, INDEX)) {
       requireSameList(
           "DROP-6/large-table",
@@ -192,17 +187,24 @@ public abstract class ExtremesContract extends ContractTest {
     }
   }
 
-  /** Random bytes do not compress, and an item's JSON can reach 4 MB. */
+  /** Random bytes do not compress, whereas zeros shrink to almost nothing. */
   @Test
   @Tag("DDB-4")
-  void storesIncompressibleKeysAndValues() {
+  void storesIncompressibleKeysAndValues() throws IOException {
     EntryKey committed = new EntryKey(LargeEntries.value(1, 2048), LargeEntries.value(2, 1024));
     EntryKey loaded = new EntryKey(committed.partition(), LargeEntries.value(3, 1024));
-    int length = (int) Math.min(4 << 20, storage().limits().maxBatchBytes() - 8192);
+    int length = (int) Math.min(LARGEST_CONTENT, storage().limits().maxBatchBytes() - 8192);
     Bytes value = Model.value(committed, LargeEntries.value(4, length));
     model.load(id, Spaces.ITEMS, List.of(new Entry(loaded, WriteId.fresh(), value)));
     model.commit(List.of(Change.put(id, Spaces.ITEMS, committed, Expectation.absent(), value)));
+    Bytes zeros = Model.value(committed, Bytes.wrap(new byte[length]));
+    model.commit(List.of(Change.put(id, Spaces.STREAM, committed, Expectation.any(), zeros)));
+    flushAndCompact();
+    if (isDurable()) {
+      reopen();
+    }
 
+    readBack("DDB-4/largest-values");
     reads.pages(id, Spaces.ITEMS, EVERYTHING, 1);
     reads.pages(
         id, Spaces.ITEMS, new KeyRange.OfPartition(loaded.partition(), SortRange.ALL, true), 1);
@@ -211,7 +213,7 @@ public abstract class ExtremesContract extends ContractTest {
 
   @Test
   @Tag("DDB-1")
-  void listsAndSpansManyTables() {
+  void listsAndSpansManyTables() throws IOException {
     List<TableId> tables = new ArrayList<>(List.of(id));
     // The names have the greatest length, and differ only at the end.
     grow(
@@ -224,6 +226,10 @@ public abstract class ExtremesContract extends ContractTest {
             tables.add(model.create(TableId.random(), name, 1).id());
           }
         });
+    if (isDurable()) {
+      reopen();
+    }
+    requireSnapshot(tables.get(tables.size() - 1), Spaces.ITEMS);
     requireSameList(
         "DDB-1/many-tables",
         "tables() lists all tables in order",
@@ -291,6 +297,21 @@ public abstract class ExtremesContract extends ContractTest {
         "a table keeps a large revision, a large document and 26 indexes with high numbers",
         actual.equals(model.facts()),
         () -> Facts.difference(model.facts(), actual));
+    readBack("DDB-1/extreme-record");
+  }
+
+  private void readBack(String assertion) {
+    new ReadBack(assertion, instance(), backendUnderTest().partitionOrder()).requireTables(model);
+  }
+
+  /** Compares a space and the items in a snapshot with the model. */
+  private void requireSnapshot(TableId table, int space) {
+    if (backendUnderTest().snapshotBehavior().supported()) {
+      try (CheckedSnapshot snapshot =
+          new CheckedSnapshot(snapshotEngine(), model, table, space, false)) {
+        snapshot.finish();
+      }
+    }
   }
 
   /** As milliseconds, 30 days overflow an int. As seconds, so do 100 years. */

@@ -16,6 +16,7 @@ import io.stillpoint.tck.durability.DiskErrorContract;
 import io.stillpoint.tck.durability.DurabilityContract;
 import io.stillpoint.tck.durability.UpgradeContract;
 import io.stillpoint.tck.harness.BackendSource;
+import io.stillpoint.tck.snapshot.AgeContract;
 import io.stillpoint.tck.snapshot.DescriptionContract;
 import io.stillpoint.tck.snapshot.HeldCommitContract;
 import io.stillpoint.tck.snapshot.InstantContract;
@@ -131,6 +132,10 @@ public abstract class BackendTck implements BackendSource {
   @Nested
   @Needs(Feature.SNAPSHOTS)
   class Isolation extends IsolationContract {}
+
+  @Nested
+  @Needs(Feature.SNAPSHOTS)
+  class Ages extends AgeContract {}
 
   @Nested
   @Needs(Feature.SNAPSHOTS)

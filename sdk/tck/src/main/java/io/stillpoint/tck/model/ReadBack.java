@@ -1,9 +1,10 @@
-package io.stillpoint.tck.durability;
+package io.stillpoint.tck.model;
 
 import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
 import static io.stillpoint.tck.harness.ContractAssertions.requireSameList;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
@@ -17,14 +18,12 @@ import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.Facts;
 import io.stillpoint.tck.harness.Model;
-import io.stillpoint.tck.model.CheckedReads;
 import io.stillpoint.tck.snapshot.Drain;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,16 +33,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Compares an instance with a model, through every kind of read. Each may use another encoding. */
-final class ReadBack {
-  private static final String ID = "VEND-2/same-data";
+public final class ReadBack {
   private static final int PAGE_ENTRIES = 100;
   private static final int SEGMENTS = 3;
 
+  private final String id;
   private final BackendUnderTest.Instance instance;
   private final StorageEngine storage;
   private final Comparator<Entry> scanOrder;
 
-  ReadBack(BackendUnderTest.Instance instance, Comparator<Bytes> partitionOrder) {
+  /** Creates a reader whose failures have the given assertion ID. */
+  public ReadBack(String id, BackendUnderTest.Instance instance, Comparator<Bytes> partitionOrder) {
+    this.id = id;
     this.instance = instance;
     storage = instance.storage();
     scanOrder =
@@ -53,25 +54,26 @@ final class ReadBack {
                 .thenComparing(EntryKey::sort));
   }
 
-  /** Fails unless the instance has exactly these tables, as the model has them. */
-  void requireTables(Model model, List<TableId> ids) {
+  /** Fails unless the instance has exactly the model's LIVE tables, with their entries. */
+  public void requireTables(Model model) {
     requireEqual(
-        ID,
-        "the same tables are listed",
-        ids.stream().map(model::table).collect(Collectors.toSet()),
+        id,
+        "the same tables are listed, by account and name",
+        model.tables(),
         storage.tables(Model.deadline()).stream()
             .filter(table -> table.state() == TableState.LIVE)
-            .collect(Collectors.toSet()));
-    for (TableId id : ids) {
-      StoredTable table = model.table(id);
+            .toList());
+    for (StoredTable table : model.tables()) {
       requireEqual(
-          ID,
+          id,
           "a table has the same definition",
           Optional.of(table),
-          storage.describe(id, Model.deadline()));
+          storage.describe(table.id(), Model.deadline()));
       for (int space : table.spaces()) {
         requireSpace(
-            table.at(), space, model.space(id, space).values().stream().sorted(scanOrder).toList());
+            table.at(),
+            space,
+            model.space(table.id(), space).values().stream().sorted(scanOrder).toList());
       }
       requireSnapshot(model, table);
     }
@@ -86,7 +88,7 @@ final class ReadBack {
     } else {
       // A backend in token order may scan these spaces in any fixed order.
       requireSameList(
-          ID,
+          id,
           "a scan of space " + space + " has the same entries",
           sorted(entries),
           sorted(Facts.scan(storage, table, space)));
@@ -105,7 +107,7 @@ final class ReadBack {
       List<ReadKey> keys =
           some.stream().map(entry -> new ReadKey(table.table(), space, entry.key())).toList();
       requireSameList(
-          ID,
+          id,
           "each entry of space " + space + " is found by its key",
           some,
           Stages.await(storage.read(List.of(table), keys, true, Model.deadline())));
@@ -154,7 +156,7 @@ final class ReadBack {
       rest = CheckedReads.after(rest, page);
     } while (page.more() && !page.entries().isEmpty() && read.size() <= expected.size());
     requireSameList(
-        ID, range + " of space " + space + " has the same entries in order", expected, read);
+        id, range + " of space " + space + " has the same entries in order", expected, read);
   }
 
   private void requireSnapshot(Model model, StoredTable table) {
@@ -164,16 +166,22 @@ final class ReadBack {
     }
     try (TableSnapshot snapshot =
         snapshots.openTableSnapshot(table.account(), table.name(), Model.deadline())) {
-      requireEqual(ID, "a snapshot has the same definition", table, snapshot.table());
-      requireSameList(
-          ID,
-          "a snapshot has the same index entries",
-          List.copyOf(model.space(table.id(), Spaces.FIRST_INDEX).values()),
-          sorted(Drain.all(snapshot.entries(Spaces.FIRST_INDEX), "the index")));
+      requireEqual(id, "a snapshot has the same definition", table, snapshot.table());
+      for (int space : table.spaces()) {
+        if (Spaces.isIndex(space) || Tables.OTHER_SPACES.contains(space)) {
+          try (EntryCursor cursor = snapshot.entries(space)) {
+            requireSameList(
+                id,
+                "a snapshot has the same entries in space " + space,
+                List.copyOf(model.space(table.id(), space).values()),
+                sorted(Drain.all(cursor, "space " + space)));
+          }
+        }
+      }
       boolean keyOrdered = snapshot.keyOrdered();
       List<Entry> items = Drain.all(snapshot.items(), "items");
       requireSameList(
-          ID,
+          id,
           "a snapshot has the same items",
           List.copyOf(model.space(table.id(), Spaces.ITEMS).values()),
           keyOrdered ? items : sorted(items));
