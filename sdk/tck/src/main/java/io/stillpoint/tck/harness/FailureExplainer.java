@@ -25,7 +25,7 @@ final class FailureExplainer implements TestExecutionExceptionHandler {
 
   /** A message of {@link ContractAssertions}, or of JUnit with a text of ours. */
   private static final Pattern RULE_AND_OBSERVATION =
-      Pattern.compile("(.*?)(?:; observed: | ==> )\\s*(.*)");
+      Pattern.compile("(?m)^(.*?)(?:; observed: | ==> )\\s*(.*)");
 
   private static final Pattern REPEAT = Pattern.compile("-Dstillpoint\\.seed=\\S*\\w( -D\\S*\\w)*");
   private static final int LINE_LENGTH = 300;
