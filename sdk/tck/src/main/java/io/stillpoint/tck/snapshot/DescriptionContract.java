@@ -11,6 +11,7 @@ import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.Drain;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

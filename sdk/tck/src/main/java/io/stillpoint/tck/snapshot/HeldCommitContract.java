@@ -11,6 +11,7 @@ import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.tck.harness.CommitHold;
 import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.Drain;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -19,6 +19,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.tck.harness.Contracts;
+import io.stillpoint.tck.harness.Drain;
 import io.stillpoint.tck.harness.Facts;
 import io.stillpoint.tck.harness.Model;
 import io.stillpoint.tck.harness.Observers;

@@ -10,6 +10,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.Contracts;
+import io.stillpoint.tck.harness.Drain;
 import io.stillpoint.tck.harness.Pause;
 import io.stillpoint.tck.harness.PausePoint;
 import io.stillpoint.tck.harness.SnapshotBehavior.Ending;

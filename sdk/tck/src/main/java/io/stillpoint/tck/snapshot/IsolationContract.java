@@ -8,6 +8,7 @@ import io.stillpoint.format.entry.IndexEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.Drain;
 import io.stillpoint.tck.harness.SnapshotHooks;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -8,6 +8,7 @@ import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.Drain;
 import io.stillpoint.tck.harness.LargeEntries;
 import java.math.BigDecimal;
 import java.util.ArrayList;

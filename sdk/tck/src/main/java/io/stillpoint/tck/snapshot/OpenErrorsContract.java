@@ -13,6 +13,7 @@ import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.Contracts;
+import io.stillpoint.tck.harness.Drain;
 import io.stillpoint.tck.harness.Model;
 import java.time.Duration;
 import java.util.ArrayList;

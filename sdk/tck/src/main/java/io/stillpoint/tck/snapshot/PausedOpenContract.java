@@ -8,6 +8,7 @@ import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.Drain;
 import io.stillpoint.tck.harness.Pause;
 import io.stillpoint.tck.harness.PausePoint;
 import io.stillpoint.tck.harness.SnapshotHooks;

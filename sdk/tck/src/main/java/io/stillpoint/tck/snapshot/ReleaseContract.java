@@ -7,6 +7,7 @@ import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.Drain;
 import io.stillpoint.tck.harness.SnapshotHooks;
 import java.util.ArrayList;
 import java.util.List;

@@ -17,6 +17,7 @@ import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.Throughput;
 import io.stillpoint.tck.harness.ContractTest;
+import io.stillpoint.tck.harness.Drain;
 import io.stillpoint.tck.harness.SnapshotBehavior;
 import io.stillpoint.tck.harness.SnapshotHooks;
 import java.time.Duration;

@@ -1,9 +1,8 @@
-package io.stillpoint.tck.snapshot;
+package io.stillpoint.tck.harness;
 
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.support.concurrent.Threads;
-import io.stillpoint.tck.harness.ContractAssertions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
