@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
@@ -108,6 +109,21 @@ final class TableMover {
       table.abort("The metadata store was rolled back while the swap ran. Start it again.");
       return true;
     }
+    try {
+      return perform(table, action);
+    } catch (DamagedEntryException e) {
+      // A table that moves back waits instead, because its old copy may have the entry intact.
+      if (table.record.state() != State.MOVING) {
+        throw e;
+      }
+      table.abort(
+          "Verification failed: a copy of '%s' has a damaged entry. If health:check names none, the target has damaged it."
+              .formatted(table.member.name()));
+      return true;
+    }
+  }
+
+  private boolean perform(SwappedTable table, Action action) {
     SwapContext context = table.context;
     Deadline until = Deadline.after(SLICE);
     boolean throttling = false;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
@@ -164,6 +165,10 @@ class ScanOrderSwapTest {
           target,
           Spaces.ITEMS,
           entry -> new Entry(entry.key().next(), entry.writeId(), entry.value()));
+      assertDetected(
+          target,
+          Spaces.ITEMS,
+          entry -> new Entry(entry.key(), entry.writeId(), entry.value().concat(Bytes.utf8("}"))));
       assertDetected(target, SwapServer.INDEX, entry -> null);
     }
   }

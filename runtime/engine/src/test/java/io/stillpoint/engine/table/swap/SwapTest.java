@@ -449,7 +449,7 @@ class SwapTest {
         .storage()
         .load(
             server.stored("left", "Music").at(),
-            Spaces.PENDING,
+            Spaces.TTL,
             List.of(entry),
             Deadline.after(SwapServer.TIMEOUT));
     assertRejected("[RT-5/unclaimed-space]", "right", "no write contributor claims");
