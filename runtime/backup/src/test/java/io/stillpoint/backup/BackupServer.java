@@ -247,7 +247,13 @@ final class BackupServer implements AutoCloseable {
         new ArrayList<>(
             List.of(client.ok("Scan", "{'TableName':'" + table + "','IndexName':'byG'}")));
     try (TableSnapshot snapshot =
-        directory.snapshots("local").openTableSnapshot(ACCOUNT, table, TestEngine.deadline())) {
+        directory
+            .snapshots("local")
+            .open(
+                backend.tables().stream()
+                    .filter(each -> each.account().equals(ACCOUNT) && each.name().equals(table))
+                    .findFirst()
+                    .orElseThrow())) {
       Stream.generate(snapshot.items()::next)
           .takeWhile(Objects::nonNull)
           .forEach(entry -> contents.add(Digests.sha256(entry.value())));

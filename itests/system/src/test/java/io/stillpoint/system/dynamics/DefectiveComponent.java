@@ -1,6 +1,8 @@
 package io.stillpoint.system.dynamics;
 
 import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.snapshot.EntryCursor;
+import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.StorageEngine;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
@@ -86,6 +89,18 @@ public final class DefectiveComponent {
 
   /** Like {@link #KEEPS_TABLES_SLOWLY}, but the deletion ends in a timeout. */
   public static final String DELETES_TIME_OUT = "deletesTimeOut";
+
+  /** Changes one byte of each value over 100 KB that it commits. */
+  public static final String DAMAGES_LARGE_VALUES = "damagesLargeValues";
+
+  /** Ends every snapshot after 1,000 items. */
+  public static final String ENDS_LONG_SNAPSHOTS = "endsLongSnapshots";
+
+  /** Passes the compatibility check, but the snapshots of users' tables have no items. */
+  public static final String EMPTIES_USER_SNAPSHOTS = "emptiesUserSnapshots";
+
+  /** Answers each read and commit of users' tables 250 ms late. */
+  public static final String SLOW = "slow";
 
   static final String DEFECT_HEADER = "Defect";
   static final String COMPONENT_HEADER = "Defect-Component";
@@ -186,7 +201,31 @@ public final class DefectiveComponent {
             hangIf(DELETES_TIME_OUT, context);
             throw new TransientException("planted timeout");
           }
-          return forward(target, method, arguments);
+          Object result = forward(target, method, arguments);
+          if (result instanceof TableSnapshot snapshot) {
+            if (defect.equals(ENDS_LONG_SNAPSHOTS)) {
+              return endingAfter(new AtomicInteger(1_000), TableSnapshot.class, snapshot);
+            } else if (defect.equals(EMPTIES_USER_SNAPSHOTS)
+                && snapshot.table().account().matches("[0-9]+")) {
+              return endingAfter(new AtomicInteger(), TableSnapshot.class, snapshot);
+            }
+          }
+          return result;
+        });
+  }
+
+  /** Wraps a snapshot and its cursors. */
+  private static Object endingAfter(AtomicInteger left, Class<?> type, Object target) {
+    return proxy(
+        type,
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("next") && left.getAndDecrement() <= 0) {
+            return null;
+          }
+          Object result = forward(target, method, arguments);
+          return result instanceof EntryCursor
+              ? endingAfter(left, EntryCursor.class, result)
+              : result;
         });
   }
 

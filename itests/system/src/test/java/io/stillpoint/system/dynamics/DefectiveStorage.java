@@ -1,5 +1,6 @@
 package io.stillpoint.system.dynamics;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Plants those defects of {@link DefectiveComponent} that concern reads and commits. */
@@ -49,6 +51,11 @@ final class DefectiveStorage implements InvocationHandler {
       } else if (defect.equals(DefectiveComponent.FEIGNS_OUTAGES)
           && isThirdUserCall(arguments[0], deadline)) {
         return CompletableFuture.failedStage(new TransientException("planted defect"));
+      } else if (defect.equals(DefectiveComponent.SLOW)
+          && belongsToUser(tableOf(arguments[0]), deadline)) {
+        return ((CompletionStage<?>) DefectiveComponent.forward(real, method, arguments))
+            .thenApplyAsync(
+                result -> result, CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS));
       } else if (arguments[0] instanceof RangeRequest request) {
         return range(request, deadline);
       } else if (arguments[0] instanceof Batch batch) {
@@ -155,6 +162,19 @@ final class DefectiveStorage implements InvocationHandler {
   }
 
   private Change distort(Change change) {
+    if (defect.equals(DefectiveComponent.DAMAGES_LARGE_VALUES) && change.bytes() > 100_000) {
+      byte[] value = change.value().array().clone();
+      value[value.length / 2] ^= 1;
+      return new Change(
+          change.table(),
+          change.space(),
+          change.key(),
+          change.expectation(),
+          change.kind(),
+          Bytes.wrap(value),
+          change.wantOld(),
+          change.owner());
+    }
     boolean dropsCondition =
         defect.equals(DefectiveComponent.IGNORES_CONDITIONS)
             && change.expectation() instanceof Expectation.WrittenBy;

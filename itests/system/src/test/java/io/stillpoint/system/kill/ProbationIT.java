@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
@@ -67,6 +71,65 @@ class ProbationIT {
   @Tag("slow")
   void rollsBackVersionThatFeignsAnOutage() throws Exception {
     assertRolledBack(DefectiveComponent.FEIGNS_OUTAGES, "timed out or was unavailable");
+  }
+
+  @ParameterizedTest
+  @Order(1)
+  @ValueSource(
+      strings = {DefectiveComponent.DAMAGES_LARGE_VALUES, DefectiveComponent.ENDS_LONG_SNAPSHOTS})
+  void refusesVersionThatFailsOnlyAtLargeSizes(String defect) throws Exception {
+    String result = deployment.local(0, "backend:update " + jar("9.0.0." + defect, 0, defect));
+    assertTrue(result.startsWith("1\n") && result.contains("in the test of"), result);
+    canary.awaitOutput(PLUGINS, "postgres +\\S+ +distribution");
+  }
+
+  @Test
+  @Order(1)
+  void rollsBackVersionForOneIncompleteSnapshot() throws Exception {
+    Path jar = jar("9.0.1", 0, DefectiveComponent.EMPTIES_USER_SNAPSHOTS);
+    Future<String> update = CLIENTS.submit(() -> deployment.local(0, "backend:update " + jar));
+    canary.awaitOutput(PLUGINS, "9.0.1 is on probation, and has served [1-9]");
+    String export =
+        deployment.local(
+            0, "snapshot:export " + CountingLoad.TABLE + " " + folder.resolve("export"));
+    assertTrue(export.contains("ended before it had returned every item"), export);
+    String result = update.get(1, TimeUnit.MINUTES);
+    assertTrue(result.contains("'pg' gave wrong answers in snapshot: 1 of 1 calls"), result);
+    canary.awaitOutput(PLUGINS, "postgres +\\S+ +distribution");
+  }
+
+  @Test
+  @Order(2)
+  @Tag("slow")
+  void haltsRolloutOfSlowVersionForADecision() throws Exception {
+    canary.command("setting:set rollout.canaryMillis=12000");
+    try {
+      assertHalts(jar("9.0.2", 0, DefectiveComponent.SLOW));
+      canary.command("backend:rollback postgres");
+      canary.awaitOutput(PLUGINS, "postgres +\\S+ +distribution");
+
+      Path accepted = jar("9.0.3", 0, DefectiveComponent.SLOW);
+      assertHalts(accepted);
+      canary.command("backend:update " + accepted);
+      assertEquals(2, BundleJar.startedBy(accepted).size(), "servers that ran the version");
+      canary.command("backend:rollback postgres");
+    } finally {
+      canary.command("setting:set rollout.canaryMillis=600000");
+    }
+  }
+
+  private static void assertHalts(Path jar) throws Exception {
+    // The old version needs calls of its own to be compared with.
+    try (DynamoDbClient sdk = Workloads.connect(canary)) {
+      for (int i = 0; i < 20; i++) {
+        increment(sdk, "attribute_not_exists(absent)");
+      }
+    }
+    String result = deployment.local(0, "backend:update " + jar);
+    assertTrue(result.startsWith("1\n") && contains(result, "'pg' is slow in \\w+: "), result);
+    assertTrue(result.contains("halted for your decision"), result);
+    canary.awaitOutput("health:check", "If the update is the cause");
+    assertEquals(1, BundleJar.startedBy(jar).size(), "servers that ran the version");
   }
 
   @Test

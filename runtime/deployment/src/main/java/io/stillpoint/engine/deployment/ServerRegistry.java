@@ -5,6 +5,7 @@ import static io.stillpoint.engine.codec.FieldType.LONG;
 import static io.stillpoint.engine.codec.FieldType.enumOf;
 import static io.stillpoint.engine.codec.FieldType.mapOf;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
+import static java.util.Objects.requireNonNullElse;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
@@ -69,7 +70,9 @@ public final class ServerRegistry {
           new Tally(
               fields.required("calls", LONG, Tally::calls),
               fields.required("errors", LONG, Tally::errors),
-              fields.required("unanswered", LONG, Tally::unanswered));
+              fields.required("unanswered", LONG, Tally::unanswered),
+              requireNonNullElse(fields.optional("wrong", LONG, Tally::wrong), 0L),
+              requireNonNullElse(fields.optional("micros", LONG, Tally::micros), 0L));
 
   private static final Layout<CallCounts> CALLS =
       fields ->

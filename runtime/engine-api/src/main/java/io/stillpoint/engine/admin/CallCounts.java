@@ -14,21 +14,36 @@ public record CallCounts(Map<String, Tally> byOperation) {
    * @param errors internal errors and violations of the storage contract
    * @param unanswered calls that timed out, found the database unavailable, or have an unknown
    *     outcome
+   * @param wrong those of the errors in which an answer was proved wrong
+   * @param micros the total duration of the answered calls, in microseconds; zero if not measured
    */
-  public record Tally(long calls, long errors, long unanswered) {
-    public static final Tally ZERO = new Tally(0, 0, 0);
+  public record Tally(long calls, long errors, long unanswered, long wrong, long micros) {
+    public static final Tally ZERO = new Tally(0, 0, 0, 0, 0);
 
     public Tally plus(Tally other) {
-      return new Tally(calls + other.calls, errors + other.errors, unanswered + other.unanswered);
+      return new Tally(
+          calls + other.calls,
+          errors + other.errors,
+          unanswered + other.unanswered,
+          wrong + other.wrong,
+          micros + other.micros);
     }
 
     private Tally since(Tally earlier) {
       boolean restarted =
-          calls < earlier.calls || errors < earlier.errors || unanswered < earlier.unanswered;
+          calls < earlier.calls
+              || errors < earlier.errors
+              || unanswered < earlier.unanswered
+              || wrong < earlier.wrong
+              || micros < earlier.micros;
       return restarted
           ? this
           : new Tally(
-              calls - earlier.calls, errors - earlier.errors, unanswered - earlier.unanswered);
+              calls - earlier.calls,
+              errors - earlier.errors,
+              unanswered - earlier.unanswered,
+              wrong - earlier.wrong,
+              micros - earlier.micros);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.admin;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /** How a version of a plugin has fared on this server. Reasons are sentences for the operator. */
 public sealed interface PluginStanding {
@@ -16,8 +17,15 @@ public sealed interface PluginStanding {
    * @param served how long it is known to have worked. This stands still while an instance does not
    *     serve or the evidence is unclear, and a restart sets it to zero.
    * @param evidence what was last observed, with figures
+   * @param slowdown present, with figures, while the version is several times slower than the old
+   *     one
    */
-  record OnProbation(Duration served, String evidence) implements PluginStanding {}
+  record OnProbation(Duration served, String evidence, Optional<String> slowdown)
+      implements PluginStanding {
+    public OnProbation(Duration served, String evidence) {
+      this(served, evidence, Optional.empty());
+    }
+  }
 
   /** Nothing is left to watch: the version has passed its probation, or the change needed none. */
   record Settled() implements PluginStanding {}

@@ -6,6 +6,7 @@ import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.backend.InstanceSnapshots;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableSnapshots;
 import java.time.Duration;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OpenSnapshot implements AutoCloseable {
 
-  private final @Nullable SnapshotEngine openedBy;
+  private final @Nullable InstanceSnapshots openedBy;
   private final TableSnapshot snapshot;
   private final EntryCursor cursor;
   private final boolean keyOrdered;
@@ -39,7 +40,7 @@ public final class OpenSnapshot implements AutoCloseable {
    * @param onClosed called after each {@link #close}
    */
   public OpenSnapshot(
-      @Nullable SnapshotEngine openedBy,
+      @Nullable InstanceSnapshots openedBy,
       TableSnapshot snapshot,
       boolean anyOrder,
       Instant openedAt,
@@ -86,7 +87,7 @@ public final class OpenSnapshot implements AutoCloseable {
   }
 
   public boolean wasOpenedBy(SnapshotEngine engine) {
-    return openedBy == engine;
+    return openedBy != null && openedBy.belongTo(engine);
   }
 
   public long items() {

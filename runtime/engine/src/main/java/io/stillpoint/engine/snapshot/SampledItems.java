@@ -1,7 +1,6 @@
 package io.stillpoint.engine.snapshot;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
@@ -17,6 +16,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceSnapshots;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Stages;
@@ -41,6 +41,7 @@ final class SampledItems {
   private static final int NO_BYTE = -1;
 
   private final BackendDirectory backends;
+  private final InstanceSnapshots snapshots;
   private final String instance;
   private final StoredTable table;
 
@@ -50,8 +51,10 @@ final class SampledItems {
   private int probes;
 
   /** Samples a table, for at most two seconds. A failure only makes the sample smaller. */
-  SampledItems(BackendDirectory backends, String instance, StoredTable table) {
+  SampledItems(
+      BackendDirectory backends, InstanceSnapshots snapshots, String instance, StoredTable table) {
     this.backends = backends;
+    this.snapshots = snapshots;
     this.instance = instance;
     this.table = table;
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
@@ -121,7 +124,7 @@ final class SampledItems {
    * Notes an item of the snapshot or, given null, its end. Clients may have deleted the items that
    * are still awaited then.
    *
-   * @throws InternalException if one of those is unchanged
+   * @throws StorageException if one of those is unchanged
    */
   void check(@Nullable Entry item) {
     if (item != null) {
@@ -131,9 +134,10 @@ final class SampledItems {
     for (EntryKey key : awaited.keySet()) {
       Entry current = current(key);
       if (current != null && current.writeId().equals(awaited.get(key))) {
-        throw new InternalException(
-            "The snapshot of '%s' ended before it had returned every item. This is a defect in the backend of '%s'."
-                .formatted(table.name(), instance));
+        throw snapshots.reportWrongAnswer(
+            "opened a snapshot of '"
+                + table.name()
+                + "' that ended before it had returned every item");
       }
     }
   }

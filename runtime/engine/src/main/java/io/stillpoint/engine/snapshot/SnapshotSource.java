@@ -8,7 +8,9 @@ import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceSnapshots;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.backend.Lease;
@@ -151,9 +153,9 @@ public final class SnapshotSource {
       TableRegistration row, String purpose, boolean anyOrder, JobBudget.Claim slot) {
     LocatedTable copy = servingCopy(row);
     String instance = copy.instance();
-    SnapshotEngine engine = directory.snapshots(instance);
-    SampledItems sample = new SampledItems(backends, instance, copy.stored());
-    TableSnapshot opened = openWithinSlots(engine, instance, row, slot);
+    InstanceSnapshots engine = directory.snapshots(instance);
+    SampledItems sample = new SampledItems(backends, engine, instance, copy.stored());
+    TableSnapshot opened = openWithinSlots(engine, instance, copy.stored(), slot);
     if (isServing(TableSnapshots.definition(opened.table()).swap())) {
       return Optional.of(track(engine, opened, instance, purpose, anyOrder).checking(sample));
     }
@@ -166,13 +168,12 @@ public final class SnapshotSource {
    * because only the engine counts jobs. The claim lasts until the backend counts the snapshot.
    */
   private TableSnapshot openWithinSlots(
-      SnapshotEngine engine, String instance, TableRegistration row, JobBudget.Claim slot) {
+      InstanceSnapshots engine, String instance, StoredTable table, JobBudget.Claim slot) {
     if (snapshotsTakeSlots(instance)) {
       slot.acquireNow(instance);
     }
     try (slot) {
-      return engine.openTableSnapshot(
-          row.account(), row.name(), Deadline.after(SnapshotDirectory.OPEN_TIMEOUT));
+      return engine.open(table);
     }
   }
 
@@ -220,7 +221,7 @@ public final class SnapshotSource {
   }
 
   private OpenSnapshot track(
-      @Nullable SnapshotEngine engine,
+      @Nullable InstanceSnapshots engine,
       TableSnapshot opened,
       String instance,
       String purpose,

@@ -90,7 +90,7 @@ public final class SnapshotDirectory {
    * @throws MissingServiceException if the instance has none
    * @throws ServiceException if the instance is unavailable
    */
-  public SnapshotEngine snapshots(String instance) {
+  public InstanceSnapshots snapshots(String instance) {
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
       SnapshotEngine engine = snapshots.get(lease.properties());
       if (engine == null) {
@@ -101,7 +101,10 @@ public final class SnapshotDirectory {
                 + lease.properties().backend()
                 + ") does not support snapshots.");
       }
-      return requireNonNull(guarded.get(engine));
+      return new InstanceSnapshots(
+          requireNonNull(guarded.get(engine)),
+          services.monitor(instance),
+          () -> backends.lease(instance));
     }
   }
 

@@ -304,6 +304,7 @@ public final class PluginManager implements Plugins {
         .filter(PluginOwners.Notice::needsAction)
         .forEach(notice -> warnings.add(notice.text()));
     bundles.all().forEach(backend -> warnings.addAll(probation.checkWarnings(backend)));
+    bundles.all().forEach(backend -> probation.slowdownWarning(backend).ifPresent(warnings::add));
     return warnings;
   }
 

@@ -15,6 +15,10 @@ record FailureRate(long failures, long calls) {
     return new FailureRate(tally.errors(), tally.calls());
   }
 
+  static FailureRate ofWrong(Tally tally) {
+    return new FailureRate(tally.wrong(), tally.calls());
+  }
+
   static FailureRate ofUnanswered(Tally tally) {
     return new FailureRate(tally.unanswered(), tally.calls());
   }

@@ -4,6 +4,7 @@ import io.stillpoint.engine.admin.CallCounts;
 import io.stillpoint.engine.admin.CallStatistics;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** Samples the calls to one instance during a {@link Probation}. Not thread safe. */
 final class InstanceWatch {
@@ -18,6 +19,11 @@ final class InstanceWatch {
     this.statistics = statistics;
     this.instance = instance;
     this.before = before;
+  }
+
+  /** Describes how the version is slow, by the samples so far. */
+  Optional<String> slowdown() {
+    return Slowdown.find(before, history).map(finding -> "'" + instance + "' " + finding);
   }
 
   /** Takes a sample, and judges a version of a bundle by the samples so far. */

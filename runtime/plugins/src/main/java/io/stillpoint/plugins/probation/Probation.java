@@ -114,7 +114,7 @@ public final class Probation {
                   backend.title(),
                   watched.served().toSeconds(),
                   engine.timeLimits().probation().toSeconds(),
-                  watched.evidence()));
+                  watched.evidence() + watched.slowdown().map(text -> " " + text).orElse("")));
     } else if (standing instanceof PluginStanding.Failed failed) {
       return Optional.of(
           "%s has failed its probation: %s %s"
@@ -136,6 +136,18 @@ public final class Probation {
     return engine.serving(backend.bundle().getBundleId()).stream()
         .flatMap(name -> checkWarning(backend, name).stream())
         .toList();
+  }
+
+  /** Warns of a slow version, also where no rollout waits for it. Any thread may call this. */
+  public Optional<String> slowdownWarning(BackendBundle backend) {
+    return standing(backend) instanceof PluginStanding.OnProbation watched
+        ? watched
+            .slowdown()
+            .map(
+                text ->
+                    "With %s, %s If the update is the cause, run backend:rollback."
+                        .formatted(backend.title(), text))
+        : Optional.empty();
   }
 
   private Optional<String> checkWarning(BackendBundle backend, String instance) {
@@ -213,13 +225,19 @@ public final class Probation {
         conclude(bundle, Optional.of(update.failed(failed.reason())));
         audit(bundle, update, AuditEvent.Result.FAILED, failed.reason());
       } else if (standing instanceof PluginStanding.OnProbation watched
-          && watched.served().compareTo(engine.timeLimits().probation()) >= 0) {
+          && watched.served().compareTo(timeToServe(watched)) >= 0) {
         conclude(bundle, Optional.empty());
-        audit(bundle, update, AuditEvent.Result.DONE, watched.evidence());
+        audit(
+            bundle, update, AuditEvent.Result.DONE, watched.slowdown().orElse(watched.evidence()));
       }
     } catch (IOException e) {
       LOG.warn("Cannot save how the probation of {} has ended: {}", bundle, e.getMessage());
     }
+  }
+
+  /** A probation may be as short as the canary time. The rollout must still see a slowdown. */
+  private Duration timeToServe(PluginStanding.OnProbation watched) {
+    return engine.timeLimits().probation().plusMinutes(watched.slowdown().isPresent() ? 1 : 0);
   }
 
   private void conclude(String bundle, Optional<ProbationState> result) throws IOException {

@@ -55,7 +55,8 @@ record ProbationVerdict(Kind kind, String evidence) {
   static ProbationVerdict of(CallCounts before, CallHistory history) {
     // Whatever failed before the backend noticed an outage belongs to that outage.
     CallHistory connected = history.afterLast(sample -> sample.availability() == Availability.DOWN);
-    return anyOperation(connected, operation -> errors(operation, before, connected))
+    return anyOperation(history, operation -> wrongAnswers(operation, before, history))
+        .or(() -> anyOperation(connected, operation -> errors(operation, before, connected)))
         .or(() -> anyOperation(connected, operation -> unanswered(operation, before, connected)))
         .or(() -> quarantine(before, connected))
         .or(() -> disconnected(before, history))
@@ -91,6 +92,20 @@ record ProbationVerdict(Kind kind, String evidence) {
         .map(rule)
         .flatMap(Optional::stream)
         .findFirst();
+  }
+
+  /**
+   * One wrong answer is proof, however rare. Only an old version that gives them too excuses it.
+   */
+  private static Optional<String> wrongAnswers(
+      String operation, CallCounts before, CallHistory history) {
+    Rates rates =
+        Rates.of(
+            counts -> FailureRate.ofWrong(counts.of(operation)),
+            history.own(),
+            before,
+            history.others());
+    return rates.describeIf(rates.standsOut(), "gave wrong answers in " + operation);
   }
 
   private static Optional<String> errors(String operation, CallCounts before, CallHistory history) {

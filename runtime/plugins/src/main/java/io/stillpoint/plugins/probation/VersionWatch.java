@@ -116,7 +116,7 @@ final class VersionWatch {
       }
     }
     served = next;
-    return new PluginStanding.OnProbation(served, evidence);
+    return new PluginStanding.OnProbation(served, evidence, slowdown());
   }
 
   private void checkIfDue() {
@@ -133,6 +133,11 @@ final class VersionWatch {
   }
 
   private PluginStanding uncounted(String evidence) {
-    return new PluginStanding.OnProbation(served, "The time does not count, because " + evidence);
+    return new PluginStanding.OnProbation(
+        served, "The time does not count, because " + evidence, slowdown());
+  }
+
+  private Optional<String> slowdown() {
+    return instances.values().stream().flatMap(watch -> watch.slowdown().stream()).findFirst();
   }
 }

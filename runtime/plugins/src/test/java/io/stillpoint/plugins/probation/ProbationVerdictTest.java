@@ -9,14 +9,19 @@ import io.stillpoint.engine.admin.CallStatistics.Availability;
 import io.stillpoint.plugins.probation.ProbationVerdict.Kind;
 import java.util.EnumSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("RT-6")
 class ProbationVerdictTest {
   private static final CallCounts IDLE = CallCounts.NONE;
   private static final CallCounts FINE = errors(0);
+  private static final CallCounts WRONG =
+      new CallCounts(Map.of("read", new Tally(100, 1, 0, 1, 0)));
 
   private final Set<Kind> seen = EnumSet.noneOf(Kind.class);
   private CallCounts before = FINE;
@@ -36,7 +41,7 @@ class ProbationVerdictTest {
   void failsVersionWhoseRareOperationFailsOnSingleServer() {
     before = errors(2);
     for (int i = 0; i < 10; i++) {
-      serve(1, new CallCounts(Map.of("range", new Tally(1, 1, 0))), IDLE);
+      serve(1, new CallCounts(Map.of("range", new Tally(1, 1, 0, 0, 0))), IDLE);
       serve(9, errors(2), IDLE);
     }
     assertEquals(Set.of(Kind.UNCLEAR, Kind.FAILING), seen);
@@ -44,7 +49,7 @@ class ProbationVerdictTest {
 
   @Test
   void forgivesAFewErrors() {
-    serve(3, new CallCounts(Map.of("read", new Tally(1, 1, 0))), IDLE);
+    serve(3, new CallCounts(Map.of("read", new Tally(1, 1, 0, 0, 0))), IDLE);
     serve(20, IDLE, IDLE);
     assertNeverFailedAndIs(Kind.WORKING);
   }
@@ -147,12 +152,57 @@ class ProbationVerdictTest {
     assertEquals(Kind.FAILING, ProbationVerdict.ofEmbedded(before, history).kind());
   }
 
+  @Test
+  void failsVersionForOneWrongAnswer() {
+    serve(20, FINE, FINE);
+    serve(1, WRONG, FINE);
+    assertEquals(Set.of(Kind.WORKING, Kind.FAILING), seen);
+  }
+
+  @Test
+  void forgivesWrongAnswersThatTheOldVersionGave() {
+    before = WRONG;
+    serve(30, WRONG, IDLE);
+    assertNeverFailedAndIs(Kind.WORKING);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2, 252, 2, true",
+    "2, 252, 0, true",
+    "2, 252, 200, false",
+    "200, 252, 2, false",
+    "1, 40, 1, false",
+    "0, 252, 2, false"
+  })
+  void findsSlowdownAgainstBothThePastAndThePeers(int past, int own, int peers, boolean slow) {
+    before = taking(past);
+    serve(10, taking(own), taking(peers));
+    assertEquals(slow, Slowdown.find(before, history).isPresent());
+    assertEquals(Set.of(Kind.WORKING), seen);
+  }
+
+  @Test
+  void takesNeitherAColdStartNorAPauseForASlowdown() {
+    before = taking(2);
+    serve(7, taking(500), IDLE);
+    assertEquals(Optional.empty(), Slowdown.find(before, history));
+    serve(10, taking(2), IDLE);
+    serve(1, taking(60_000), IDLE);
+    assertEquals(Optional.empty(), Slowdown.find(before, history));
+  }
+
+  /** Zero stands for calls that were not timed. */
+  private static CallCounts taking(int millis) {
+    return new CallCounts(Map.of("read", new Tally(100, 0, 0, 0, 100 * 1000L * millis)));
+  }
+
   private static CallCounts errors(int percent) {
-    return new CallCounts(Map.of("read", new Tally(100, percent, 0)));
+    return new CallCounts(Map.of("read", new Tally(100, percent, 0, 0, 0)));
   }
 
   private static CallCounts unanswered(int percent) {
-    return new CallCounts(Map.of("read", new Tally(100, 0, percent)));
+    return new CallCounts(Map.of("read", new Tally(100, 0, percent, 0, 0)));
   }
 
   private void serve(int seconds, CallCounts own, CallCounts others) {

@@ -25,7 +25,7 @@ class VersionWatchTest {
 
   private Availability availability = Availability.SERVING;
   private CallCounts own = CallCounts.NONE;
-  private CallCounts peer = reads(new Tally(1_000, 0, 0));
+  private CallCounts peer = reads(new Tally(1_000, 0, 0, 0, 0));
   private String peerVersion = "1.0.0";
   private CompatibilityResult check = CompatibilityResult.passed();
   private CompatibilityResult admission = CompatibilityResult.passed();
@@ -84,14 +84,14 @@ class VersionWatchTest {
 
   @Test
   void takesNoSilentPeerForAWitness() {
-    observe(new Tally(10, 0, 10), Tally.ZERO);
+    observe(new Tally(10, 0, 10, 0, 0), Tally.ZERO);
     assertEquals(0, servedSeconds());
   }
 
   @Test
   void takesNoPeerWithTheSameVersionForAnExcuse() {
     peerVersion = "2.0.0";
-    observe(new Tally(10, 10, 0), new Tally(10, 10, 0));
+    observe(new Tally(10, 10, 0, 0, 0), new Tally(10, 10, 0, 0, 0));
     assertInstanceOf(PluginStanding.Failed.class, watch.standing());
   }
 

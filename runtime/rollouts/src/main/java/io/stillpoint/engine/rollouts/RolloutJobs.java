@@ -119,6 +119,14 @@ record RolloutJobs(
 
   /** Tells an operator where a halted rollout has left the servers, and what to do. */
   static String describeHalt(Rollout rollout) {
+    if (rollout.awaitsDecision()) {
+      return "The rollout of %s is halted for your decision. To go on, repeat the command. %s"
+          .formatted(
+              rollout.change().title(),
+              rollout.terms().schemaUpgrade()
+                  ? "Otherwise update to a corrected jar."
+                  : "To go back, run backend:rollback.");
+    }
     String remedy =
         rollout.terms().schemaUpgrade()
             ? "It may have raised the schema, so it is not rolled back. If the jar was not at fault, remove the cause and run the same update there again. Otherwise run backend:update --upgrade-schema with a corrected jar. On a server that cannot reach the metadata store, also run that with --local."

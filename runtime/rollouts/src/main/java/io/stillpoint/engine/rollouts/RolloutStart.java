@@ -70,13 +70,14 @@ final class RolloutStart {
                 earlier ->
                     earlier.terms().schemaUpgrade() && earlier.state() != Rollout.State.REVERTING);
     return Rollout.begin(
-        proposed.id(),
-        proposed.change(),
-        superseded.get(0).replaced(),
-        raised && own.occasion() == Occasion.CHANGE
-            ? new Terms(own.occasion(), own.discard(), true)
-            : own,
-        proposed.started(),
-        proposed.servers());
+            proposed.id(),
+            proposed.change(),
+            superseded.get(0).replaced(),
+            raised && own.occasion() == Occasion.CHANGE
+                ? new Terms(own.occasion(), own.discard(), true)
+                : own,
+            proposed.started(),
+            proposed.servers())
+        .following(superseded.get(superseded.size() - 1));
   }
 }

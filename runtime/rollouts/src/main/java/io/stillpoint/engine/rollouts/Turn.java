@@ -60,6 +60,10 @@ sealed interface Turn {
                 ? rollout.receipt().obstacle().or(() -> Optional.of(probation.evidence()))
                 : Optional.empty();
         return rollout.report(self, Receipt.canary(obstacle));
+      } else if (standing instanceof PluginStanding.OnProbation probation
+          && !canaryTime.isZero()
+          && probation.slowdown().isPresent()) {
+        return rollout.askOperator(self, probation.slowdown().get());
       }
       return rollout.report(self, Receipt.worked());
     }

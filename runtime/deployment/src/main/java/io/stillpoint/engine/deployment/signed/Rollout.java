@@ -152,6 +152,29 @@ public record Rollout(
         : with(state, servers, next, Optional.empty());
   }
 
+  /** The canary has served its time without failing, but cannot recommend the change. */
+  public Rollout askOperator(String server, String reason) {
+    return state == State.APPLYING && isTurnOf(server)
+        ? with(
+            State.HALTED,
+            servers,
+            Receipt.worked().forNextTurn(),
+            Optional.of("Server " + server + ": " + reason))
+        : this;
+  }
+
+  /** Returns whether {@link #askOperator} has halted the rollout. No other halt keeps a receipt. */
+  public boolean awaitsDecision() {
+    return state == State.HALTED && receipt.proven();
+  }
+
+  /** An operator who repeats the change of a rollout that awaits a decision accepts its canary. */
+  public Rollout following(Rollout earlier) {
+    return earlier.awaitsDecision() && earlier.change.equals(change)
+        ? with(state, servers, earlier.receipt, Optional.empty())
+        : this;
+  }
+
   /** No running server lacks the change. */
   public Rollout complete() {
     return isBetweenTurns() ? enter(State.COMPLETED, Optional.empty()) : this;

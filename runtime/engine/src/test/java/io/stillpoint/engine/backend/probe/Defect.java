@@ -36,6 +36,28 @@ public enum Defect {
                   keys.stream()
                       .map(key -> new ReadKey(key.table(), key.space(), recoded(key.key())))
                       .toList())),
+  DAMAGES_LARGE_VALUES(
+      backend -> changes(backend, change -> damagedIf(change.bytes() > 100_000, change))),
+  DAMAGES_THE_LARGEST_VALUES(
+      backend -> changes(backend, change -> damagedIf(change.bytes() > 2_400_000, change))),
+  DAMAGES_THE_LONGEST_KEYS(
+      backend ->
+          changes(backend, change -> damagedIf(change.key().joined().length() > 6_000, change))),
+  TRUNCATES_LARGE_BATCHES(
+      backend ->
+          argument(
+              backend,
+              "commit",
+              0,
+              (Batch batch) ->
+                  new Batch(
+                      batch.writeId(),
+                      batch.tables(),
+                      batch.changes().stream().limit(1_000).toList()))),
+  TRUNCATES_LARGE_LOADS(
+      backend ->
+          argument(
+              backend, "loadItems", 1, (List<?> items) -> items.stream().limit(1_000).toList())),
   FAILS_RANGES(backend -> failing(backend, "range")),
   FAILS_COMMITS(backend -> failing(backend, "commit")),
   FAILS_MEASURING(backend -> failing(backend, "measure")),
@@ -193,6 +215,23 @@ public enum Defect {
                     null,
                     change.wantOld())
                 : change);
+  }
+
+  private static Change damagedIf(boolean damaged, Change change) {
+    if (!damaged || change.value() == null) {
+      return change;
+    }
+    byte[] value = change.value().array().clone();
+    value[value.length - 1] ^= 1;
+    return new Change(
+        change.table(),
+        change.space(),
+        change.key(),
+        change.expectation(),
+        change.kind(),
+        Bytes.wrap(value),
+        change.wantOld(),
+        change.owner());
   }
 
   private static TestBackend changes(TestBackend backend, UnaryOperator<Change> edit) {

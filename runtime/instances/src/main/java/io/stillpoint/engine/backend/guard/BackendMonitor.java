@@ -1,5 +1,6 @@
 package io.stillpoint.engine.backend.guard;
 
+import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.Deadline;
@@ -18,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tracks the calls in flight on one instance and reports its contract violations. Thread safe. */
+/**
+ * Tracks the calls in flight on one instance and reports its contract violations. Each violation
+ * counts toward both a new version's probation and the instance's quarantine. Thread safe.
+ */
 public final class BackendMonitor {
   /**
    * How far a call may overrun its deadline. Generous, so that an overloaded machine does not
@@ -56,14 +60,48 @@ public final class BackendMonitor {
   }
 
   /**
-   * Logs a violation and notifies the listener.
+   * Reports an answer that the engine has proved wrong. The call must have been counted already.
    *
    * @param description see {@link ContractViolation#description}
-   * @param cause the exception to log, or null
+   * @return the failure for the caller to throw
    */
-  void reportViolation(String description, @Nullable Throwable cause) {
+  public StorageException reportWrongAnswer(String operation, String description) {
+    report(outcome -> counters.amend(operation, outcome), CallOutcome.WRONG, description, null);
+    return attribute(new InternalException("the backend " + description));
+  }
+
+  /** Reports any other violation by a call that was counted already. */
+  void reportViolation(String operation, String description, @Nullable Throwable cause) {
+    report(
+        outcome -> counters.amend(operation, outcome),
+        CallOutcome.ofFailure(cause),
+        description,
+        cause);
+  }
+
+  /** Reports a call that has ended in an unexpected exception or, given null, without a result. */
+  void reportViolation(RunningCall call, String description, @Nullable Throwable cause) {
+    report(call::count, CallOutcome.ofFailure(cause), description, cause);
+  }
+
+  /** The only way to the quarantine, so that no violation is hidden from a probation. */
+  private void report(
+      Consumer<CallOutcome> count,
+      CallOutcome outcome,
+      String description,
+      @Nullable Throwable cause) {
+    count.accept(outcome);
     LOG.error("The backend instance '{}' {}", instance, description, cause);
     listener.accept(new ContractViolation(instance, description));
+  }
+
+  /**
+   * Reports a damaged entry. That fails a probation as a wrong answer does, but never leads to a
+   * quarantine, which would turn one damaged item into an outage.
+   */
+  void reportDamage(String operation, String description) {
+    counters.amend(operation, CallOutcome.WRONG);
+    LOG.debug("The backend instance '{}' {}", instance, description);
   }
 
   public CallCounters counters() {
@@ -90,10 +128,6 @@ public final class BackendMonitor {
     if (WriteTimes.isGeneratedSince(writeId, serviceStart)) {
       reportDamage("read", "returned an entry that it had just written with a wrong checksum");
     }
-  }
-
-  void reportDamage(String operation, String description) {
-    counters.amend(operation, CallOutcome.ERROR);
   }
 
   private void remember(ReadKey address) {
@@ -150,7 +184,9 @@ public final class BackendMonitor {
     for (RunningCall call : List.copyOf(running)) {
       if (call.cancelIfOverdue(grace.toNanos())) {
         running.remove(call);
-        reportViolation(
+        report(
+            call::count,
+            CallOutcome.UNANSWERED,
             "had not returned from "
                 + call.operation()
                 + " "

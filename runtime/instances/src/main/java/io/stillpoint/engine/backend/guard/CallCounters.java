@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the calls to one storage service. Callers do not contend. Thread safe. */
@@ -21,6 +22,8 @@ public final class CallCounters {
     final LongAdder calls = new LongAdder();
     final LongAdder errors = new LongAdder();
     final LongAdder unanswered = new LongAdder();
+    final LongAdder wrong = new LongAdder();
+    final LongAdder nanos = new LongAdder();
   }
 
   CallCounters() {}
@@ -30,10 +33,18 @@ public final class CallCounters {
     amend(operation, outcome);
   }
 
+  /** Adds the duration of an answered call. */
+  void time(String operation, long nanos) {
+    counter(operation).nanos.add(nanos);
+  }
+
   /** Records the outcome of a call that was already counted as answered. */
   void amend(String operation, CallOutcome outcome) {
     if (outcome == CallOutcome.ERROR) {
       counter(operation).errors.increment();
+    } else if (outcome == CallOutcome.WRONG) {
+      counter(operation).errors.increment();
+      counter(operation).wrong.increment();
     } else if (outcome == CallOutcome.UNANSWERED) {
       counter(operation).unanswered.increment();
     }
@@ -52,7 +63,11 @@ public final class CallCounters {
             tallies.put(
                 operation,
                 new CallCounts.Tally(
-                    counter.calls.sum(), counter.errors.sum(), counter.unanswered.sum())));
+                    counter.calls.sum(),
+                    counter.errors.sum(),
+                    counter.unanswered.sum(),
+                    counter.wrong.sum(),
+                    TimeUnit.NANOSECONDS.toMicros(counter.nanos.sum()))));
     return new CallCounts(tallies);
   }
 

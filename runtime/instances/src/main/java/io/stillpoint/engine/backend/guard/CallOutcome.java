@@ -20,6 +20,8 @@ public enum CallOutcome {
   ANSWERED,
   /** The backend has a defect, or its database is damaged. */
   ERROR,
+  /** An error that no state of the database excuses: the engine has proved the answer wrong. */
+  WRONG,
   /** The call failed as calls do in an outage. */
   UNANSWERED;
 

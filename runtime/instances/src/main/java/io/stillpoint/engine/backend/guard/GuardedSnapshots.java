@@ -22,13 +22,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a {@link SnapshotEngine} and reports its contract violations: unordered items in a {@code
- * keyOrdered} snapshot, unexpected exceptions and leaked permits. {@code SampledItems} detects a
- * cursor that silently ends early.
+ * Wraps a {@link SnapshotEngine} and reports its contract violations: a snapshot of another table,
+ * unordered items in a {@code keyOrdered} snapshot, unexpected exceptions and leaked permits.
+ * {@code SampledItems} detects a cursor that silently ends early.
  */
 public final class GuardedSnapshots implements SnapshotEngine {
   /** A snapshot counts as one call, however much is read from it. */
-  private static final String OPERATION = "snapshot";
+  public static final String OPERATION = "snapshot";
+
+  public static final String OTHER_TABLE = "opened a snapshot of another table than was requested";
 
   private final SnapshotEngine snapshots;
   private final BackendMonitor monitor;
@@ -54,11 +56,6 @@ public final class GuardedSnapshots implements SnapshotEngine {
     this.limits = limits;
   }
 
-  private void reportViolation(String description, @Nullable Throwable cause) {
-    monitor.counters().amend(OPERATION, CallOutcome.ofFailure(cause));
-    monitor.reportViolation(description, cause);
-  }
-
   private <T> T guarded(String operation, Supplier<T> call) {
     try {
       return call.get();
@@ -68,7 +65,7 @@ public final class GuardedSnapshots implements SnapshotEngine {
     } catch (IllegalStateException | OutOfMemoryError e) {
       throw e;
     } catch (RuntimeException | Error e) {
-      reportViolation("threw " + e + " in " + operation, e);
+      monitor.reportViolation(OPERATION, "threw " + e + " in " + operation, e);
       throw monitor.attribute(new InternalException("the backend failed in " + operation, e));
     }
   }
@@ -78,13 +75,26 @@ public final class GuardedSnapshots implements SnapshotEngine {
     monitor.counters().count(OPERATION, CallOutcome.ANSWERED);
     openCount.incrementAndGet();
     try {
-      return new Snapshot(
+      TableSnapshot opened =
           guarded(
-              "openTableSnapshot", () -> TableSnapshots.open(snapshots, account, table, deadline)));
+              "openTableSnapshot", () -> TableSnapshots.open(snapshots, account, table, deadline));
+      if (!isOf(opened.table(), account, table)) {
+        StorageException wrong = monitor.reportWrongAnswer(OPERATION, OTHER_TABLE);
+        opened.close();
+        throw wrong;
+      }
+      return new Snapshot(opened);
     } catch (RuntimeException e) {
       openCount.decrementAndGet();
       throw e;
     }
+  }
+
+  /** Also asks the definition, because a backend may copy the request's names into its record. */
+  private static boolean isOf(StoredTable table, String account, String name) {
+    return table.account().equals(account)
+        && table.name().equals(name)
+        && TableSnapshots.definition(table).account().equals(account);
   }
 
   /** Wraps the instance's online copy service, so that its permits are not mistaken for leaks. */
@@ -116,7 +126,7 @@ public final class GuardedSnapshots implements SnapshotEngine {
     consecutiveIncreases = external > externalPermits ? consecutiveIncreases + 1 : 0;
     externalPermits = external;
     if (consecutiveIncreases > 1) {
-      reportViolation("leaked the permits of closed snapshots", null);
+      monitor.reportViolation(OPERATION, "leaked the permits of closed snapshots", null);
     }
   }
 
@@ -206,8 +216,8 @@ public final class GuardedSnapshots implements SnapshotEngine {
       if (ordered && entry != null) {
         if (last != null && entry.key().compareTo(last) <= 0) {
           close();
-          reportViolation("returned items out of order from a key-ordered snapshot", null);
-          throw new InternalException("the backend sent items out of order");
+          throw monitor.reportWrongAnswer(
+              OPERATION, "returned items out of order from a key-ordered snapshot");
         }
         last = entry.key();
       }

@@ -118,9 +118,8 @@ public final class GuardedStorage implements StorageEngine {
       // Not a violation, because it affects the whole process.
       throw e;
     } catch (RuntimeException | Error e) {
-      running.count(CallOutcome.ofFailure(e));
       if (!running.wasCanceled()) {
-        monitor.reportViolation("threw " + e + " in " + operation, e);
+        monitor.reportViolation(running, "threw " + e + " in " + operation, e);
       }
       throw translate(operation, e, mutating);
     }
@@ -183,16 +182,17 @@ public final class GuardedStorage implements StorageEngine {
         (result, failure) -> {
           monitor.end(running);
           Throwable cause = Stages.unwrap(failure);
-          boolean hasResult = cause == null && result != null;
-          running.count(hasResult ? CallOutcome.ofResult(result) : CallOutcome.ofFailure(cause));
-          if (hasResult) {
+          if (cause == null && result != null) {
+            running.count(CallOutcome.ofResult(result));
             response.complete(result);
           } else if (cause instanceof StorageException allowed) {
+            running.count(CallOutcome.ofFailure(cause));
             response.completeExceptionally(monitor.attribute(allowed));
           } else if (cause instanceof OutOfMemoryError) {
+            running.count(CallOutcome.ofFailure(cause));
             response.completeExceptionally(cause);
           } else {
-            monitor.reportViolation("completed a " + operation + " with " + cause, cause);
+            monitor.reportViolation(running, "completed a " + operation + " with " + cause, cause);
             response.completeExceptionally(translate(operation, cause, mutating));
           }
         });
@@ -229,9 +229,15 @@ public final class GuardedStorage implements StorageEngine {
     if (violation == null) {
       return response;
     }
-    monitor.counters().amend(operation, CallOutcome.ERROR);
-    monitor.reportViolation(violation, null);
-    throw monitor.attribute(new InternalException("the backend " + violation));
+    throw monitor.reportWrongAnswer(operation, violation);
+  }
+
+  /** Like {@link #requireValid}, for a call that may have taken effect whatever it has answered. */
+  private <T> T requireValidWrite(String operation, T response, @Nullable String violation) {
+    if (violation == null) {
+      return response;
+    }
+    throw translate(operation, monitor.reportWrongAnswer(operation, violation), true);
   }
 
   @Override
@@ -241,12 +247,15 @@ public final class GuardedStorage implements StorageEngine {
 
   @Override
   public StoredTable create(NewTable table, Deadline deadline) {
-    return mutate("create", deadline, () -> storage.create(table, deadline));
+    StoredTable created = mutate("create", deadline, () -> storage.create(table, deadline));
+    return requireValidWrite("create", created, validator.violation(table, created));
   }
 
   @Override
   public Optional<StoredTable> describe(TableId table, Deadline deadline) {
-    return read("describe", deadline, () -> storage.describe(table, deadline));
+    Optional<StoredTable> found =
+        read("describe", deadline, () -> storage.describe(table, deadline));
+    return requireValid("describe", found, validator.violation(table, found));
   }
 
   /**
@@ -271,20 +280,25 @@ public final class GuardedStorage implements StorageEngine {
       Bytes document,
       Set<Integer> spaces,
       Deadline deadline) {
-    return mutate(
-        "alter",
-        deadline,
-        () -> storage.alter(table, expectedRevision, document, spaces, deadline));
+    StoredTable altered =
+        mutate(
+            "alter",
+            deadline,
+            () -> storage.alter(table, expectedRevision, document, spaces, deadline));
+    return requireValidWrite(
+        "alter", altered, validator.violation(new TableRevision(table, expectedRevision), altered));
   }
 
   @Override
   public Optional<StoredTable> delete(TableRevision table, Deadline deadline) {
-    return mutate("delete", deadline, () -> storage.delete(table, deadline));
+    Optional<StoredTable> left = mutate("delete", deadline, () -> storage.delete(table, deadline));
+    return requireValidWrite("delete", left, validator.violation(table.table(), left));
   }
 
   @Override
   public Optional<StoredTable> delete(TableId table, Deadline deadline) {
-    return mutate("delete", deadline, () -> storage.delete(table, deadline));
+    Optional<StoredTable> left = mutate("delete", deadline, () -> storage.delete(table, deadline));
+    return requireValidWrite("delete", left, validator.violation(table, left));
   }
 
   @Override
@@ -319,6 +333,9 @@ public final class GuardedStorage implements StorageEngine {
     Batch stored = checksums.add(batch);
     CompletionStage<CommitOutcome> commit =
         start(operation, deadline, () -> storage.commit(stored, deadline), TIMED_OUT)
+            .thenApply(
+                outcome ->
+                    requireValidWrite(operation, outcome, validator.violation(batch, outcome)))
             .thenApply(outcome -> checksums.verify(batch, outcome));
     return purpose == CommitPurpose.METADATA
         ? commit
@@ -370,9 +387,13 @@ public final class GuardedStorage implements StorageEngine {
           batch,
           record(
               recordingFailure(
-                  () ->
-                      mutate(
-                          "commit", deadline, () -> Objects.requireNonNull(held.commit(stored))))));
+                  () -> {
+                    CommitOutcome outcome =
+                        mutate(
+                            "commit", deadline, () -> Objects.requireNonNull(held.commit(stored)));
+                    return requireValidWrite(
+                        "commit", outcome, validator.violation(batch, outcome));
+                  })));
     }
 
     @Override

@@ -12,6 +12,7 @@ final class RunningCall {
   private final Deadline deadline;
   private final CallCounters counters;
   private final @Nullable Runnable onCancel;
+  private final long startNanos = System.nanoTime();
   private @Nullable Thread thread;
   private boolean completed;
   private boolean canceled;
@@ -44,6 +45,9 @@ final class RunningCall {
     if (!counted) {
       counted = true;
       counters.count(operation, outcome);
+      if (outcome == CallOutcome.ANSWERED) {
+        counters.time(operation, System.nanoTime() - startNanos);
+      }
     }
   }
 

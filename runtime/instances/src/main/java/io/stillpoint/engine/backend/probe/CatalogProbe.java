@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/** Creates, lists, alters, measures and deletes a table of its own. */
+/** Creates, lists, fills, alters, measures and deletes a table of its own. */
 record CatalogProbe(StorageEngine storage, SnapshotProbes snapshots, Instant now, Deadline deadline)
     implements Runnable {
   /** The age at which a temporary table is taken for the leftover of an interrupted check. */
@@ -26,7 +26,8 @@ record CatalogProbe(StorageEngine storage, SnapshotProbes snapshots, Instant now
   @Override
   public void run() {
     NewTable request =
-        ProbeTables.creation(ProbeTables.TEMPORARY + UUID.randomUUID(), Set.of(), now);
+        ProbeTables.creation(
+            ProbeTables.TEMPORARY + UUID.randomUUID(), Set.of(ProbeData.INDEX), now);
     StoredTable created = storage.create(request, deadline);
     List<StoredTable> listed;
     try {
@@ -49,7 +50,7 @@ record CatalogProbe(StorageEngine storage, SnapshotProbes snapshots, Instant now
 
   private void useAndAlter(StoredTable table) {
     Scratch scratch = new Scratch(storage, table.at(), deadline);
-    scratch.commit(scratch.put(scratch.item("a")));
+    BulkProbe.writeMany(scratch, storage.limits());
     snapshots.requireIsolation(table.name(), scratch);
     StoredTable altered =
         storage.alter(table.id(), table.revision(), ProbeTables.SEALED, table.spaces(), deadline);
@@ -62,6 +63,8 @@ record CatalogProbe(StorageEngine storage, SnapshotProbes snapshots, Instant now
         scratch.entries(Spaces.ITEMS),
         new TableReader(storage, altered.at(), deadline)
             .range(Spaces.ITEMS, new KeyRange.OfSpace(null, null)));
+    BulkProbe.writeLongestKeys(
+        new Scratch(storage, altered.at(), BulkProbe.LONGEST_PARTITION, deadline));
     // A size may be an estimate, and a flush may decline, so these two only must not fail.
     storage.measure(altered.at(), Spaces.ITEMS, deadline);
     storage.flush(deadline);

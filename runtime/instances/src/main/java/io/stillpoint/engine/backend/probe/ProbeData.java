@@ -59,6 +59,12 @@ final class ProbeData {
   /** Exceeds a length of 16 bits, and the page of a typical database. */
   static final int LARGE_VALUE_BYTES = 70_000;
 
+  /**
+   * The largest value of an item, without its header: 400 KB in which every character needs an
+   * escape, and room for a checksum. The probe table has no such value.
+   */
+  static final int MAX_VALUE_BYTES = 6 * 400 * 1024 + 20;
+
   static final List<LoadedItem> ITEMS = items();
 
   private ProbeData() {}

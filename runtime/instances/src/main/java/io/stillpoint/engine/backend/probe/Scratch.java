@@ -44,7 +44,7 @@ final class Scratch implements AutoCloseable {
   private final TableRevision table;
   private final Deadline deadline;
   private final TableReader reader;
-  private final Bytes partition = Bytes.utf8(UUID.randomUUID().toString());
+  private final Bytes partition;
 
   /** Each key that a change has named, with null if its entry should be absent. */
   private final Map<ReadKey, @Nullable Entry> model = new LinkedHashMap<>();
@@ -52,6 +52,12 @@ final class Scratch implements AutoCloseable {
   private int puts;
 
   Scratch(StorageEngine storage, TableRevision table, Deadline deadline) {
+    this(storage, table, Bytes.utf8(UUID.randomUUID().toString()), deadline);
+  }
+
+  /** Writes to a given partition, in a table that nobody else uses. */
+  Scratch(StorageEngine storage, TableRevision table, Bytes partition, Deadline deadline) {
+    this.partition = partition;
     this.storage = storage;
     this.table = table;
     this.deadline = deadline;
@@ -135,21 +141,35 @@ final class Scratch implements AutoCloseable {
     throw new WrongAnswerException("a read with a stale revision was accepted");
   }
 
-  void load(ReadKey key) {
-    storage.load(table, key.space(), List.of(loaded(key, WriteId.fresh())), deadline);
+  void load(ReadKey key, int length) {
+    storage.load(table, key.space(), List.of(loaded(key, WriteId.fresh(), length)), deadline);
+  }
+
+  void loadItems(List<ReadKey> items, int length) {
+    WriteId id = WriteId.fresh();
+    storage.loadItems(
+        table,
+        items.stream().map(item -> new LoadedItem(loaded(item, id, length), Map.of())).toList(),
+        deadline);
+  }
+
+  /** Returns the length of the largest value that fits into a batch of its own. */
+  int maxValueLength(ReadKey key) {
+    long room = storage.limits().maxBatchBytes() - put(key, Expectation.any(), 0).bytes();
+    return (int) Math.min(ProbeData.MAX_VALUE_BYTES, room);
   }
 
   void loadWithIndexEntry(ReadKey item) {
     WriteId id = WriteId.fresh();
-    Entry indexed = loaded(key(ProbeData.INDEX, item.key().sort()), id);
+    Entry indexed = loaded(key(ProbeData.INDEX, item.key().sort()), id, 1);
     storage.loadItems(
         table,
-        List.of(new LoadedItem(loaded(item, id), Map.of(ProbeData.INDEX, indexed))),
+        List.of(new LoadedItem(loaded(item, id, 0), Map.of(ProbeData.INDEX, indexed))),
         deadline);
   }
 
-  private Entry loaded(ReadKey key, WriteId id) {
-    Entry entry = new Entry(key.key(), id, ProbeData.value(key.key(), key.space()));
+  private Entry loaded(ReadKey key, WriteId id, int length) {
+    Entry entry = new Entry(key.key(), id, ProbeData.value(key.key(), length));
     model.put(key, entry);
     return entry;
   }
@@ -190,6 +210,11 @@ final class Scratch implements AutoCloseable {
   /** Compares every key that a change has named with the model. */
   void verifyPoints() {
     requireSame(new ArrayList<>(model.values()), reader.readEach(List.copyOf(model.keySet())));
+  }
+
+  /** Reads one key, for which backends tend to have a separate path. */
+  void verify(ReadKey key) {
+    requireSame(Collections.singletonList(model.get(key)), reader.read(List.of(key)));
   }
 
   void verifyRange(int space) {

@@ -12,7 +12,6 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.format.table.SystemTables;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -65,16 +64,15 @@ record SnapshotProbes(@Nullable SnapshotEngine snapshots, Deadline deadline) {
   }
 
   private static List<Entry> drain(EntryCursor cursor, boolean ordered) {
-    List<Entry> entries = new ArrayList<>();
+    TableReader.Found found = new TableReader.Found();
     try (cursor) {
       for (Entry entry = cursor.next(); entry != null; entry = cursor.next()) {
-        entries.add(entry);
-        require(entries.size() < TableReader.MAX_ENTRIES, "a snapshot did not end");
+        found.add(entry);
       }
     }
     if (!ordered) {
-      entries.sort(Comparator.comparing(Entry::key));
+      found.entries.sort(Comparator.comparing(Entry::key));
     }
-    return entries;
+    return found.entries;
   }
 }

@@ -21,10 +21,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads one table in each way that the contract offers, and compares the answers. Blocks. */
 record TableReader(StorageEngine storage, TableRevision table, Deadline deadline) {
-  /**
-   * More than any tested range has, so that a backend that repeats entries cannot fill the heap.
-   */
-  static final int MAX_ENTRIES = 100;
+  /** The entries of a page, unless a test asks for fewer. */
+  static final int MAX_ENTRIES = 1_000;
+
+  /** Collects more than any test has written, but not so much that it could fill the heap. */
+  static final class Found {
+    private static final int MAX_BYTES = 16 << 20;
+    private static final int MAX_COUNT = 5_000;
+
+    final List<Entry> entries = new ArrayList<>();
+    private long bytes;
+
+    void add(Entry entry) {
+      entries.add(entry);
+      bytes += entry.value().length();
+      require(entries.size() < MAX_COUNT && bytes < MAX_BYTES, "a range or snapshot did not end");
+    }
+  }
 
   List<@Nullable Entry> read(List<ReadKey> keys) {
     return Stages.await(storage.read(List.of(table), keys, true, deadline));
@@ -40,18 +53,19 @@ record TableReader(StorageEngine storage, TableRevision table, Deadline deadline
 
   /** Reads all pages of a range. */
   List<Entry> range(int space, KeyRange range, int pageEntries, long pageBytes, Fetch fetch) {
-    List<Entry> entries = new ArrayList<>();
+    Found found = new Found();
+    List<Entry> entries = found.entries;
     KeyRange rest = range;
     while (true) {
       RangeRequest request =
           new RangeRequest(table, space, rest, pageEntries, pageBytes, fetch, true);
       Page page = Stages.await(storage.range(request, deadline));
       require(!Page.of(page.entries(), request).more(), "a page exceeded its limit");
-      entries.addAll(page.entries());
+      page.entries().forEach(found::add);
       if (!page.more()) {
         return entries;
       }
-      require(!page.entries().isEmpty() && entries.size() < MAX_ENTRIES, "a range did not end");
+      require(!page.entries().isEmpty(), "a range did not end");
       rest = after(rest, entries.get(entries.size() - 1).key());
     }
   }
@@ -68,6 +82,9 @@ record TableReader(StorageEngine storage, TableRevision table, Deadline deadline
   /** Compares keys, write IDs, values and order. Null stands for an absent entry. */
   static void requireSame(
       List<? extends @Nullable Entry> expected, List<? extends @Nullable Entry> found) {
+    if (expected.equals(found)) {
+      return;
+    }
     long expectedCount = expected.stream().filter(Objects::nonNull).count();
     long foundCount = found.stream().filter(Objects::nonNull).count();
     require(
@@ -76,6 +93,6 @@ record TableReader(StorageEngine storage, TableRevision table, Deadline deadline
     require(
         found.containsAll(expected),
         "a read returned other keys, values or write IDs than were written");
-    require(expected.equals(found), "a read returned entries in the wrong order");
+    throw new WrongAnswerException("a read returned entries in the wrong order");
   }
 }

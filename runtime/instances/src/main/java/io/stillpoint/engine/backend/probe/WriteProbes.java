@@ -33,6 +33,7 @@ record WriteProbes(StorageEngine storage, TableRevision table, Deadline deadline
         probe("atomic batches", WriteProbes::atomicBatches),
         probe("deletes", WriteProbes::deletes),
         probe("large batches", WriteProbes::largeBatches),
+        probe("the largest values", WriteProbes::largestValues),
         probe("overwrites and locks", WriteProbes::overwrites),
         probe("loads and the revision fence", this::loads));
   }
@@ -120,6 +121,17 @@ record WriteProbes(StorageEngine storage, TableRevision table, Deadline deadline
     scratch.verifyRange(Spaces.ITEMS);
   }
 
+  private static void largestValues(Scratch scratch) {
+    ReadKey key = scratch.item("a");
+    int length = scratch.maxValueLength(key);
+    scratch.commit(scratch.put(key, any(), length));
+    scratch.verify(key);
+    scratch.verifyRange(Spaces.ITEMS);
+    // About the size of the largest item without escapes.
+    scratch.commit(scratch.put(key, any(), length / 6).wantingOld());
+    scratch.load(scratch.item("b"), length);
+  }
+
   private static void overwrites(Scratch scratch) {
     ReadKey key = scratch.item("a");
     scratch.commit(
@@ -132,7 +144,7 @@ record WriteProbes(StorageEngine storage, TableRevision table, Deadline deadline
   }
 
   private void loads(Scratch scratch) {
-    scratch.load(scratch.item("a"));
+    scratch.load(scratch.item("a"), 0);
     scratch.loadWithIndexEntry(scratch.item("b"));
     scratch.requireFenced(table.revision() - 1);
   }

@@ -21,10 +21,13 @@ import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
@@ -42,7 +45,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -52,6 +55,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -149,22 +153,22 @@ class GuardedStorageTest {
 
   @Test
   void countsRefusalsAsAnswers() {
-    Tally answer = new Tally(1, 0, 0);
+    Tally answer = new Tally(1, 0, 0, 0, 0);
     assertEquals(
-        answer, countCommit(() -> CommitOutcome.of(() -> new CommitOutcome.Mismatch(Map.of()))));
+        answer, countCommit(() -> CommitOutcome.of(() -> new CommitOutcome.Stale(TABLE, 2, null))));
     assertEquals(answer, countCommit(throwing(new LimitExceededException("busy"))));
   }
 
   @Test
   void countsDefectsAsErrors() {
-    Tally error = new Tally(1, 1, 0);
+    Tally error = new Tally(1, 1, 0, 0, 0);
     assertEquals(error, countCommit(throwing(new InternalException("defect"))));
     assertEquals(error, countCommit(throwing(new RuntimeException(new IOException("malformed")))));
   }
 
   @Test
   void countsOutagesAsUnanswered() {
-    Tally unanswered = new Tally(1, 0, 1);
+    Tally unanswered = new Tally(1, 0, 1, 0, 0);
     assertEquals(
         unanswered, countCommit(() -> CommitOutcome.of(() -> new CommitOutcome.Unknown("lost"))));
     assertEquals(
@@ -182,7 +186,8 @@ class GuardedStorageTest {
     guarded(behavior).commit(anyBatch(), defaultDeadline());
     // A negative grace makes a call that is still running overdue.
     monitor.cancelOverdueCalls(Duration.ofMinutes(-1));
-    return monitor.counters().total().of("commit");
+    Tally all = monitor.counters().total().of("commit");
+    return new Tally(all.calls(), all.errors(), all.unanswered(), all.wrong(), 0);
   }
 
   @Test
@@ -363,8 +368,73 @@ class GuardedStorageTest {
   }
 
   private static Batch anyBatch() {
-    TableId table = new TableId(UUID.randomUUID());
+    TableId table = TABLE;
     Change put = Change.put(table, 0, EntryKey.LEAST, Expectation.any(), Bytes.EMPTY);
     return new Batch(WriteId.fresh(), List.of(new TableRevision(table, 1)), List.of(put));
+  }
+
+  @Test
+  void refusesOutcomesThatContradictTheBatch() {
+    Entry own = new Entry(EntryKey.LEAST, WriteId.fresh(), Bytes.EMPTY);
+    for (CommitOutcome outcome :
+        List.of(
+            new CommitOutcome.Applied(Map.of(0, own)),
+            new CommitOutcome.Applied(Map.of(1, own)),
+            new CommitOutcome.Mismatch(Map.of()),
+            new CommitOutcome.Mismatch(Map.of(0, new CommitOutcome.Current(own))),
+            new CommitOutcome.Mismatch(Map.of(0, new CommitOutcome.Current(entry(1)))),
+            new CommitOutcome.Stale(TableId.random(), 2, null))) {
+      StorageEngine storage = guarded(() -> Stages.completed(outcome));
+      assertWrong(
+          OutcomeUnknownException.class,
+          () -> Stages.await(storage.commit(anyBatch(), defaultDeadline())));
+    }
+  }
+
+  @Test
+  void refusesAnswersAboutAnotherTable() {
+    NewTable wanted = new NewTable(TABLE, "a", "t", Set.of(), Bytes.EMPTY);
+    StoredTable other =
+        StoredTable.created(new NewTable(TableId.random(), "a", "t", Set.of(), Bytes.EMPTY));
+    Deadline deadline = defaultDeadline();
+    assertWrong(
+        InternalException.class, () -> guarded(() -> Optional.of(other)).describe(TABLE, deadline));
+    assertWrong(OutcomeUnknownException.class, () -> guarded(() -> other).create(wanted, deadline));
+    assertWrong(
+        OutcomeUnknownException.class,
+        () -> guarded(() -> other).alter(TABLE, 0, Bytes.EMPTY, Set.of(), deadline));
+    assertWrong(
+        OutcomeUnknownException.class,
+        () -> guarded(() -> Optional.of(other)).delete(TABLE, deadline));
+  }
+
+  @Test
+  void refusesEntriesOutsideTheRange() {
+    for (KeyRange range :
+        List.of(
+            new KeyRange.OfSpace(key(2), null),
+            new KeyRange.OfPartition(key(2).partition(), SortRange.ALL, false),
+            new KeyRange.OfPartition(key(1).partition(), SortRange.ALL.after(Bytes.EMPTY), false),
+            new KeyRange.OfPartition(
+                key(1).partition(), SortRange.ALL.before(Bytes.EMPTY), true))) {
+      StorageEngine storage = guarded(() -> Stages.completed(new Page(List.of(entry(1)), false)));
+      RangeRequest request = new RangeRequest(REVISION, 0, range, 9, 1000, Fetch.VALUES, true);
+      assertWrong(
+          InternalException.class, () -> Stages.await(storage.range(request, defaultDeadline())));
+    }
+  }
+
+  @Test
+  void countsDamageTowardProbationOnly() {
+    monitor.reportDamage("read", "returned a damaged item");
+    assertEquals(1, monitor.counters().total().of("read").wrong());
+    assertEquals(List.of(), violations);
+  }
+
+  private void assertWrong(Class<? extends Exception> failure, Executable call) {
+    violations.clear();
+    assertThrows(failure, call);
+    assertEquals(1, violations.size());
+    assertEquals(1, monitor.counters().total().total().wrong());
   }
 }
