@@ -211,7 +211,7 @@ public final class GuardedSnapshots implements SnapshotEngine {
     }
 
     @Override
-    public Entry next() {
+    public @Nullable Entry next() {
       Entry entry = guarded("next", next);
       if (ordered && entry != null) {
         if (last != null && entry.key().compareTo(last) <= 0) {
