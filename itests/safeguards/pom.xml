@@ -68,6 +68,10 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.osgi</groupId>
+      <artifactId>org.osgi.service.component.annotations</artifactId>
+    </dependency>
     <!-- A third-party database with a write-ahead log, on which mutants test the TCK itself. -->
     <dependency>
       <groupId>org.rocksdb</groupId>

@@ -13,6 +13,7 @@ module io.stillpoint.support {
   exports io.stillpoint.support.config;
   exports io.stillpoint.support.coordination;
   exports io.stillpoint.support.drop;
+  exports io.stillpoint.support.embedded;
   exports io.stillpoint.support.hook;
   exports io.stillpoint.support.lifecycle;
   exports io.stillpoint.support.segment;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.tck.bundle.BundleContract;
-import io.stillpoint.vendor.MemoryStorage;
+import io.stillpoint.vendor.MemoryStore;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleDescriptor.Exports;
@@ -63,7 +63,7 @@ class ModulesIT {
           .forEach(jars::add);
     }
     assertFalse(jars.isEmpty(), "no Stillpoint jar in " + DISTRIBUTION);
-    for (Class<?> type : List.of(BundleContract.class, MemoryStorage.class)) {
+    for (Class<?> type : List.of(BundleContract.class, MemoryStore.class)) {
       jars.add(Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()));
     }
     return jars;

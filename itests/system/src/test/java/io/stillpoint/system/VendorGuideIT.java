@@ -38,9 +38,6 @@ class VendorGuideIT {
 
   private static final int MAX_LINES = 400;
 
-  /** Imports, comments and blank lines, which do not count toward {@link #MAX_LINES}. */
-  private static final Pattern NOT_CODE = Pattern.compile("\\s*((import |//|/\\*|\\*).*)?");
-
   private static final Pattern COLOR = Pattern.compile("\u001b\\[[0-9;]*m");
 
   @TempDir private Path folder;
@@ -174,8 +171,7 @@ class VendorGuideIT {
     long lines = 0;
     try (Stream<Path> files = Files.walk(sources)) {
       for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
-        lines +=
-            Files.readAllLines(file).stream().filter(NOT_CODE.asMatchPredicate().negate()).count();
+        lines += Files.readAllLines(file).size();
       }
     }
     return lines;

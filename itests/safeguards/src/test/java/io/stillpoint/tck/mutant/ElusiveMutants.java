@@ -1,5 +1,12 @@
 package io.stillpoint.tck.mutant;
 
+import static io.stillpoint.tck.mutant.RocksMutants.CALLS;
+import static io.stillpoint.tck.mutant.RocksMutants.ENTRIES;
+import static io.stillpoint.tck.mutant.RocksMutants.GUARD;
+import static io.stillpoint.tck.mutant.RocksMutants.LOCKS;
+import static io.stillpoint.tck.mutant.RocksMutants.SPACE;
+import static io.stillpoint.tck.mutant.RocksMutants.STORE;
+
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -8,8 +15,7 @@ import java.util.stream.Stream;
  * each in every run.
  */
 final class ElusiveMutants {
-  private static final String STORAGE = "hooks/RocksStorage.java";
-  private static final String FIELD = "private volatile boolean stopped;";
+  private static final String TABLE = "support/embedded/Table.java";
 
   private ElusiveMutants() {}
 
@@ -29,83 +35,79 @@ final class ElusiveMutants {
                 "a segment's page gives up after examining 10,000 entries",
                 "Extremes#readsAndRemovesLargeSpace",
                 "DDB-3/model-entries")
+            .edit(ENTRIES, "PageBuilder page =", "int[] examined = {0}; PageBuilder page =")
             .edit(
-                STORAGE,
-                "for (; cursor.isValid() && entries.size() < limit; step.run()) {",
-                "for (int examined = 0; cursor.isValid() && entries.size() < limit"
-                    + " && (range.segment() == null || examined++ < 10_000); step.run()) {"),
+                ENTRIES,
+                "return (segment != null",
+                "if (segment != null && examined[0]++ >= 10_000) { return false; } return (segment != null"),
         ofRocks(
                 "the greatest page size overflows",
                 "Extremes#acceptsExtremePageLimits",
                 "DDB-3/extreme-limits")
-            .edit(STORAGE, "request.maxEntries() + 1L", "request.maxEntries() + 1"),
+            .edit(
+                ENTRIES,
+                "PageBuilder page =",
+                "if (request.maxEntries() + 1 < 0) { return new Page(List.of(), false); } PageBuilder page ="),
         ofRocks(
                 "a deadline in 30 days overflows",
                 "Extremes#acceptsDistantDeadlines",
                 "DDB-12/distant-deadline")
             .edit(
-                STORAGE,
-                "stopped || deadline.hasPassed()",
-                "stopped || (int) (deadline.remainingNanos() / 1_000_000) <= 0"));
+                CALLS,
+                "deadline.hasPassed()",
+                "(int) (deadline.remainingNanos() / 1_000_000) <= 0"));
   }
 
   private static List<Mutant> fastPaths() {
-    String forgetAll = "db.write(how, write); records.clear();";
     return List.of(
         ofRocks(
                 "a read cache is filled just after the lock is released",
                 "FastPaths#readsWriteThatOvertookEarlierRead",
                 "DDB-11/stale-read")
             .edit(
-                STORAGE,
-                FIELD,
-                FIELD
-                    + """
-                    private final java.util.Map<ReadKey, List<Entry>> cache = new ConcurrentHashMap<>();
-                    private List<Entry> cached(List<TableRevision> tables, ReadKey at, Deadline deadline) {
-                      call(deadline, () -> { requireCurrent(latest, tables); return null; });
-                      List<Entry> entry = cache.get(at);
-                      if (entry == null) {
-                        entry = locked(deadline, () -> Arrays.asList(lookUp(latest, at.table(), at.space(), at.key())));
-                        cache.put(at, entry);
-                      }
-                      return entry;
-                    }
-                    """)
-            .edit(STORAGE, "db.write(how, write);", "db.write(how, write); cache.clear();")
+                GUARD,
+                "private boolean closed;",
+                "private boolean closed; final java.util.Map<Object, List<io.stillpoint.api.storage.Entry>> cache = new ConcurrentHashMap<>();")
+            .edit(GUARD, "store.write(writes);", "store.write(writes); cache.clear();")
             .edit(
-                STORAGE,
-                "List<ReadKey> keys, boolean consistent, Deadline deadline) {",
-                "List<ReadKey> keys, boolean consistent, Deadline deadline) { if (keys.size() == 1)"
-                    + " { return calls.submit(deadline, () -> cached(tables, keys.get(0), deadline)); }"),
+                ENTRIES,
+                "List<ReadKey> keys) {",
+                """
+                List<ReadKey> keys) {
+                  if (keys.size() > 1) {
+                    return uncached(tables, keys);
+                  }
+                  store.read(now -> Fenced.in(now, tables)).requireCurrent();
+                  List<Entry> entry = store.cache.get(keys);
+                  if (entry == null) {
+                    entry = uncached(tables, keys);
+                    store.cache.put(keys, entry);
+                  }
+                  return entry;
+                }
+                private List<Entry> uncached(List<TableRevision> tables, List<ReadKey> keys) {
+                """),
         ofRocks(
                 "a single unconditional put takes no lock",
                 "FastPaths#keepsWriteThatOvertookConditionalWrite",
                 "DDB-11/lost-write")
             .edit(
-                STORAGE,
-                "return locked(deadline, () -> apply(batch));",
-                "Change first = batch.changes().get(0); return batch.changes().size() == 1"
-                    + " && first.kind() == Change.Kind.PUT"
-                    + " && first.expectation().equals(io.stillpoint.api.storage.Expectation.any())"
-                    + " ? call(deadline, () -> apply(batch)) : locked(deadline, () -> apply(batch));"),
+                ENTRIES,
+                LOCKS,
+                "locks.holding(call, tables, keys.size() == 1 && batch.changes().get(0).kind() == Change.Kind.PUT && batch.changes().get(0).expectation().equals(Expectation.any()) ? List.of() : keys,"),
         ofRocks(
                 "a cache of catalog records is filled without the lock",
                 "FastPaths#describesAlterThatOvertookEarlierCall",
                 "DDB-5/stale-record")
             .edit(
-                STORAGE,
-                FIELD,
-                FIELD
-                    + "private final java.util.Map<TableId, Optional<StoredTable>> records"
-                    + " = new ConcurrentHashMap<>();")
-            .edit(STORAGE, "db.write(how, write);", forgetAll)
+                GUARD,
+                "private boolean closed;",
+                "private boolean closed; final java.util.Map<Object, Optional<Table>> cache = new ConcurrentHashMap<>();")
+            .edit(GUARD, "store.write(writes);", "store.write(writes); cache.clear();")
             .edit(
-                STORAGE,
-                "return call(deadline, () -> find(latest, table));",
-                "Optional<StoredTable> found = records.get(table); if (found == null) {"
-                    + " found = call(deadline, () -> find(latest, table)); records.put(table, found); }"
-                    + " return found;"));
+                "support/embedded/EmbeddedStorage.java",
+                "store.read(view -> Table.find(view, table)).map(Table::stored)",
+                "{ Optional<Table> found = store.cache.get(table); if (found == null) { found = store.read(view -> Table.find(view, table)); store.cache.put(table, found); } return found.map(Table::stored); }"));
   }
 
   /** Each of these versions agrees with itself. */
@@ -114,21 +116,27 @@ final class ElusiveMutants {
     return List.of(
         ofRocks("a new version encodes sort keys differently", upgrade, "VEND-2/upgrade")
             .edit(
-                STORAGE,
+                SPACE,
                 "key.joined()",
                 "new EntryKey(key.partition(), Bytes.utf8(\"s\").concat(key.sort())).joined()")
             .edit(
-                STORAGE,
-                "if (range.segment() == null ||",
-                "key = new EntryKey(key.partition(), key.sort().slice(1, key.sort().length())); if (range.segment() == null ||"),
+                SPACE,
+                "return visitor.test",
+                "key = new EntryKey(key.partition(), key.sort().slice(1, key.sort().length())); return visitor.test"),
         ofRocks("a new version stores only the change log elsewhere", upgrade, "VEND-2/upgrade")
-            .edit(STORAGE, "putInt(space)", "putInt(space == 6 ? 7 : space)"),
+            .edit(
+                TABLE,
+                "return space;",
+                "return number == 6 ? new Space(space.id() + (1L << 40)) : space;"),
         ofRocks(
                 "a new version reads both formats of a definition, but writes the new one",
                 "Upgrades#leavesDataThatPreviousVersionReads",
                 "VEND-2/rollback")
-            .edit(STORAGE, "Collectors.joining(\",\")", "Collectors.joining(\";\")")
-            .edit(STORAGE, "parts[4].split(\",\")", "parts[4].split(\"[,;]\")"));
+            .edit(TABLE, "stored.id().toString()", "\";\" + stored.id()")
+            .edit(
+                TABLE,
+                "TableId.of(in.readUTF())",
+                "TableId.of(in.readUTF().replace(\";\", \"\"))"));
   }
 
   private static List<Mutant> twoInstances() {
@@ -172,6 +180,6 @@ final class ElusiveMutants {
                 "hooks/RocksContractTest.java",
                 "backend() throws IOException {",
                 "backend() throws IOException { System.setProperty(\"mutant.noSync\", \"true\");")
-            .edit(STORAGE, "setSync(true)", "setSync(!Boolean.getBoolean(\"mutant.noSync\"))"));
+            .edit(STORE, "setSync(true)", "setSync(!Boolean.getBoolean(\"mutant.noSync\"))"));
   }
 }

@@ -1,6 +1,5 @@
 package io.stillpoint.tck.rocksdb;
 
-import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.Folders;
 import io.stillpoint.tck.harness.PreviousVersion;
@@ -12,8 +11,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
-import org.rocksdb.RocksDB;
-import org.rocksdb.RocksDBException;
 
 /** Shows that the backend of the RocksDB mutants passes the TCK when it has no defect. */
 @Tag("slow")
@@ -31,7 +28,7 @@ class RocksContractTest extends BackendTck {
 
     @Override
     public Map<String, ?> properties() {
-      return Map.of(BackendProperties.DURABLE, true);
+      return RocksStore.BACKEND.properties(RocksInstance.settings(Path.of(path)));
     }
 
     @Override
@@ -42,19 +39,13 @@ class RocksContractTest extends BackendTck {
     @Override
     public Opener opener() {
       String folder = path;
-      return () -> new RocksStorage(Path.of(folder));
+      return () -> new RocksInstance(Path.of(folder));
     }
 
     @Override
     public boolean compact(Instance instance) throws IOException {
-      try {
-        var field = RocksStorage.class.getDeclaredField("db");
-        field.setAccessible(true);
-        ((RocksDB) field.get(instance)).compactRange();
-        return true;
-      } catch (ReflectiveOperationException | RocksDBException e) {
-        throw new IOException(e);
-      }
+      ((RocksInstance) instance).compact();
+      return true;
     }
 
     @Override
@@ -84,7 +75,7 @@ class RocksContractTest extends BackendTck {
     public BackendUnderTest.Instance open() throws IOException {
       try {
         Class<?> original =
-            BackendTck.class.getClassLoader().loadClass(RocksStorage.class.getName());
+            BackendTck.class.getClassLoader().loadClass(RocksInstance.class.getName());
         var constructor = original.getDeclaredConstructor(Path.class);
         constructor.setAccessible(true);
         return (BackendUnderTest.Instance) constructor.newInstance(folder);

@@ -13,7 +13,8 @@ import io.stillpoint.engine.request.Response;
 import io.stillpoint.server.config.ServerKeys;
 import io.stillpoint.simulator.world.Container;
 import io.stillpoint.support.concurrent.Wait;
-import io.stillpoint.vendor.MemoryStorage;
+import io.stillpoint.support.embedded.EmbeddedStorage;
+import io.stillpoint.vendor.MemoryStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -28,7 +29,7 @@ final class FuzzedEngine {
   private static final Caller CALLER = new Caller(Caller.DEFAULT_ACCOUNT, "localhost");
 
   private Container container;
-  private MemoryStorage storage;
+  private EmbeddedStorage storage;
   private int requests;
 
   /** Sends a request, and fails if the answer is a 500. */
@@ -63,7 +64,7 @@ final class FuzzedEngine {
             folder,
             Map.of(ServerKeys.PID, Map.of("instantTables", "true"), BackupSettings.PID, Map.of()),
             Map.of());
-    storage = new MemoryStorage(/* slots= */ 4);
+    storage = EmbeddedStorage.nonDurable(new MemoryStore());
     BackendDirectory backends = container.get(BackendDirectory.class);
     container
         .get(BackendServices.class)

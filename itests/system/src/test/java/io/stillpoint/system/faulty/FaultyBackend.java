@@ -3,7 +3,8 @@ package io.stillpoint.system.faulty;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.vendor.MemoryStorage;
+import io.stillpoint.support.embedded.EmbeddedStorage;
+import io.stillpoint.vendor.MemoryStore;
 import java.util.Dictionary;
 import java.util.HashMap;
 import java.util.Map;
@@ -51,7 +52,7 @@ public final class FaultyBackend implements BundleActivator {
           .newInstance()
           .start();
     }
-    MemoryStorage storage = new MemoryStorage(/* slots= */ 4);
+    EmbeddedStorage storage = EmbeddedStorage.nonDurable(new MemoryStore());
     Faults faults = new Faults();
     Dictionary<String, Object> properties = properties(instance);
     context.registerService(

@@ -1,8 +1,11 @@
 package io.stillpoint.system.faulty;
 
 import io.stillpoint.support.concurrent.BlockingCalls;
+import io.stillpoint.support.config.InstanceSettings;
+import io.stillpoint.support.embedded.EmbeddedStorage;
+import io.stillpoint.support.schema.FormatRange;
 import io.stillpoint.support.snapshot.PagedSnapshot;
-import io.stillpoint.vendor.MemoryStorage;
+import io.stillpoint.vendor.MemoryStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -52,7 +55,13 @@ public final class FaultyJar {
         JarOutputStream jar = new JarOutputStream(file, manifest)) {
       for (Class<?> each :
           List.of(
-              FaultyBackend.class, MemoryStorage.class, PagedSnapshot.class, BlockingCalls.class)) {
+              FaultyBackend.class,
+              MemoryStore.class,
+              EmbeddedStorage.class,
+              InstanceSettings.class,
+              FormatRange.class,
+              PagedSnapshot.class,
+              BlockingCalls.class)) {
         addPackage(jar, each, lifecycleFault);
       }
     }
