@@ -111,6 +111,25 @@ enum SimulatorMutant {
       new Mutant.Edit(
           "job/transfer/TableSink.java", "copy.copy().definition().indexes().isEmpty()", "true")),
 
+  /** Servers write checksums while 0.1.0 may still have to read the data. */
+  EARLY_CHECKSUMS(
+      List.of(Action.FINALIZE_UPGRADE),
+      new Mutant.Edit(
+          "backend/guard/Checksums.java",
+          "format.current().includes(DataFormat.CHECKSUMS)",
+          "true")),
+
+  /** A restore of the home undoes the finalization of an upgrade. */
+  LOWERED_FORMAT(
+      List.of(Action.FINALIZE_UPGRADE, Fault.ROLLBACK),
+      new Mutant.Edit("deployment/StoreIdentity.java", "stored.raisedTo(last.format)", "stored")),
+
+  /** Items get no checksums, so a damaged one is served. */
+  NO_CHECKSUMS(
+      List.of(Action.DAMAGE_ITEM),
+      new Mutant.Edit(
+          "backend/guard/Checksums.java", "EntryChecksum.add(address, value)", "value")),
+
   /** A scan's cursor is accepted after a swap has changed the order of the items. */
   OUTDATED_CURSOR(
       new Mutant.Edit(

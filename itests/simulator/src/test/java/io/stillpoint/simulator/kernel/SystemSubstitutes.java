@@ -68,9 +68,10 @@ public final class SystemSubstitutes {
     return builder;
   }
 
+  /** Has version 4 like the original, because the version tells hidden tables from the others. */
   @Replaces(value = UUID.class, isStatic = true)
   public static UUID randomUUID() {
-    return new UUID(random().nextLong(), random().nextLong());
+    return new UUID((random().nextLong() & ~0xF000L) | 0x4000L, random().nextLong());
   }
 
   /** The original counts in a static field, which would carry over from run to run. */

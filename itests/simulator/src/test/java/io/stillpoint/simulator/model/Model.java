@@ -59,6 +59,17 @@ public final class Model {
   /** The highest schema of any version of the plugin that the operator has tried. */
   public int pluginSchema = 1;
 
+  public Upgrade upgrade = Upgrade.NONE;
+
+  /** How far the upgrade from 0.1.0 has come. */
+  public enum Upgrade {
+    /** The deployment began in the latest format. */
+    NONE,
+    OPEN,
+    MAYBE_FINALIZED,
+    FINALIZED
+  }
+
   /** Every table that has served, including the deleted ones. */
   public final List<LiveTable> allTables = new ArrayList<>();
 

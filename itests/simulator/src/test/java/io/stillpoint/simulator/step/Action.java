@@ -74,6 +74,8 @@ public enum Action implements StepKind {
   RESET_LOCAL_STATE(Actor.OPERATOR, 1, Action::resetLocalState),
   DISMISS_SERVER(Actor.OPERATOR, 1, on -> on.servers().dismiss()),
   ROLL_OUT(Actor.OPERATOR, 2, on -> new PluginCommands(on, on.target).rollOutAndInterfere()),
+  /** A run begins in the format of 0.1.0 if its plan has this step. */
+  FINALIZE_UPGRADE(Actor.OPERATOR, 1, on -> new StoredValues(on, on.target).finalizeUpgrade()),
   CREATE_TRIGGER(
       Actor.OPERATOR,
       3,
@@ -95,6 +97,7 @@ public enum Action implements StepKind {
       1,
       on -> on.target.deployment.functions().stopFor(Duration.ofSeconds(on.random().nextInt(40)))),
   CLONE_HOME(Actor.SIMULATOR, 1, HomeClone::run),
+  DAMAGE_ITEM(Actor.SIMULATOR, 1, Action::damageItem),
   DUMP(Actor.SIMULATOR, 3, on -> on.faults.dumpAll()),
   SETTLE(Actor.SIMULATOR, 2, Simulation::settle),
   LEAP(Actor.SIMULATOR, 1, Simulation::leap);
@@ -167,6 +170,11 @@ public enum Action implements StepKind {
   private static void resetLocalState(Simulation on) {
     on.settle();
     on.servers().resetLocalState();
+  }
+
+  private static void damageItem(Simulation on) {
+    on.settle();
+    on.withTable(new StoredValues(on, on.target)::damageItem);
   }
 
   private static void queryIndex(Simulation on) {

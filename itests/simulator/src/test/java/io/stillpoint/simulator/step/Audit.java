@@ -60,6 +60,7 @@ record Audit(Simulation simulation, Site site) {
     site.deployment.servers().forEach(new ServerCommands(simulation, site)::auditOperators);
     site.deployment.servers().forEach(new RoleCommands(simulation, site)::audit);
     site.deployment.servers().forEach(new ServerCommands(simulation, site)::auditHome);
+    new StoredValues(simulation, site).audit();
     new PluginCommands(simulation, site).audit();
     new TriggerCommands(simulation, site).auditDeleted();
   }

@@ -54,6 +54,14 @@ record Clients(Simulation simulation, Site site) {
     }
   }
 
+  Reply<JsonNode> put(LiveTable table, int key, long value) {
+    return write(
+        table,
+        items -> true,
+        Map.of(key, value),
+        () -> site.request(table.name, "PutItem", Schema.item(key, value)));
+  }
+
   /** Returns a value that the key probably has. */
   private long guess(LiveTable table, int key) {
     return simulation.oneIn(4)

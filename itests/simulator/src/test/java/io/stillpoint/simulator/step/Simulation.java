@@ -120,6 +120,9 @@ public final class Simulation {
 
   private void perform(Plan plan) {
     sleep(Duration.ofSeconds(10));
+    if (plan.hasInOrder(List.of(Action.FINALIZE_UPGRADE))) {
+      new StoredValues(this, target).beginInOriginalFormat();
+    }
     source.ifPresent(
         site ->
             new TableCommands(this, site)

@@ -17,6 +17,7 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -28,6 +29,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A database in memory. It implements the effects of the storage contract, and nothing can fail.
@@ -80,6 +82,40 @@ public final class Database {
     deployment = dump.deployment;
     tables.clear();
     dump.tables.forEach((id, table) -> tables.put(id, table.copy()));
+  }
+
+  /** Returns all stored values, with a character for each byte. */
+  public Stream<String> values() {
+    return spaces().flatMap(space -> space.values().stream()).map(Database::text);
+  }
+
+  /** Returns one of the {@link #values} of a space that contains a text. */
+  public String valueWith(int space, String part) {
+    return tables.values().stream()
+        .flatMap(table -> table.spaces().get(space).values().stream())
+        .map(Database::text)
+        .filter(value -> value.contains(part))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Changes one of the {@link #values}, if it is still there, and keeps its write ID. */
+  public void replace(String old, String value) {
+    Bytes bytes = Bytes.wrap(value.getBytes(StandardCharsets.ISO_8859_1));
+    spaces()
+        .forEach(
+            space ->
+                space.replaceAll(
+                    (key, entry) ->
+                        text(entry).equals(old) ? new Entry(key, entry.writeId(), bytes) : entry));
+  }
+
+  private Stream<NavigableMap<EntryKey, Entry>> spaces() {
+    return tables.values().stream().flatMap(table -> table.spaces().values().stream());
+  }
+
+  private static String text(Entry entry) {
+    return new String(entry.value().array(), StandardCharsets.ISO_8859_1);
   }
 
   String join(String joining) {
