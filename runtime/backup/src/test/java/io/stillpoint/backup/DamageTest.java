@@ -3,16 +3,27 @@ package io.stillpoint.backup;
 import static io.stillpoint.backup.BackupServer.assertContains;
 import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.snapshot.EntryCursor;
+import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.CommitOutcome;
+import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.LoadedItem;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.backup.admin.TableVerifier.Option;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.backend.DamageMonitor;
@@ -21,8 +32,11 @@ import io.stillpoint.engine.backend.guard.CallCounters;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.table.ttl.ExpiryService;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.format.entry.EntryChecksum;
+import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -84,6 +98,55 @@ class DamageTest extends VerifyFixture {
         };
     assertEquals(ITEMS, verify(Set.of(Option.DELETE_DAMAGED)).size());
     IntStream.range(0, ITEMS).forEach(item -> assertContains("Item", get(item)));
+  }
+
+  @Test
+  void failsSnapshotAtDamagedItem() {
+    damage(Spaces.ITEMS, 0, key(0), DamageTest::flip);
+    try (TableSnapshot snapshot = server.directory.snapshots("far").open(data().copy().stored());
+        EntryCursor items = snapshot.items()) {
+      assertThrows(
+          DamagedEntryException.class,
+          () -> IntStream.range(0, ITEMS).forEach(item -> items.next()),
+          "[OPS-28/snapshot]");
+    }
+  }
+
+  @Test
+  void returnsNoDamagedItemFromCommit() {
+    damage(Spaces.ITEMS, 0, key(0), DamageTest::flip);
+    assertThrows(
+        DamagedEntryException.class, () -> deleteFirst(Expectation.absent()), "[OPS-28/mismatch]");
+    assertInstanceOf(CommitOutcome.Unknown.class, deleteFirst(Expectation.any()), "[OPS-28/old]");
+  }
+
+  private CommitOutcome deleteFirst(Expectation expectation) {
+    TableRevision table = data().copy().stored().at();
+    Change delete = Change.delete(table.table(), Spaces.ITEMS, key(0), expectation).wantingOld();
+    Batch batch = new Batch(WriteId.fresh(), List.of(table), List.of(delete));
+    return Stages.await(
+        server.engine.backends.unleased("far").commit(batch, TestEngine.deadline()));
+  }
+
+  @Test
+  void addsChecksumsToLoadedEntries() {
+    StorageEngine storage = server.engine.backends.unleased("far");
+    TableRevision table = data().copy().stored().at();
+    Entry item = data().salvage(Spaces.ITEMS, key(0));
+    Entry indexed = derived(INDEX, 0);
+
+    storage.load(table, Spaces.ITEMS, List.of(item), TestEngine.deadline());
+    assertHasChecksum(Spaces.ITEMS, item);
+
+    storage.loadItems(
+        table, List.of(new LoadedItem(item, Map.of(INDEX, indexed))), TestEngine.deadline());
+    assertHasChecksum(Spaces.ITEMS, item);
+    assertHasChecksum(INDEX, indexed);
+  }
+
+  private void assertHasChecksum(int space, Entry plain) {
+    Bytes stored = damage(space, 0, plain.key(), value -> value);
+    assertEquals(plain.value().length() + EntryChecksum.LENGTH, stored.length(), "[OPS-28/load]");
   }
 
   @Test

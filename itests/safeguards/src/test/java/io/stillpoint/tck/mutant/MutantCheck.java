@@ -33,6 +33,7 @@ public final class MutantCheck {
           "runtime/deployment/src/test",
           "runtime/access/src/test",
           "runtime/engine/src/test",
+          "runtime/rollouts/src/test",
           "runtime/backup/src/test",
           "runtime/migration/src/test");
 

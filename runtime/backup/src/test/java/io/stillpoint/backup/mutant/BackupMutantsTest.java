@@ -6,6 +6,11 @@ import java.util.List;
 /** Checks that the tests of backups detect each of their mutants. */
 class BackupMutantsTest extends MutantSuite {
   BackupMutantsTest() {
-    super(List.of(BackupMutants.all(), ArchiveMutants.all(), BackupAuthorizationMutants.all()));
+    super(
+        List.of(
+            BackupMutants.all(),
+            ArchiveMutants.all(),
+            BackupAuthorizationMutants.all(),
+            ChecksumMutants.all()));
   }
 }

@@ -16,6 +16,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.deployment.timeline.Timeline;
 import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.format.table.DataFormat;
 import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
@@ -209,6 +210,28 @@ class TimelinesTest extends TimelineFixture {
     returned.awaitRefusal(HOME, "is on a timeline that was abandoned");
     Remedies.apply(returned.recovery, "instance/local", "accept");
     returned.awaitServing();
+  }
+
+  @Test
+  @Tag("RT-15")
+  void raisesFormatThatRollbackOfHomeHasLowered() throws IOException {
+    TestBackend backup = outdatedCopy(home, HOME);
+    StoreIdentity.update(
+        backup.coordination(),
+        id ->
+            new StoreIdentity(
+                DataFormat.ORIGINAL, id.deployment(), id.moves(), id.inherited(), id.detached()),
+        deadline());
+    first.close();
+    home.database = backup;
+
+    Server server = start("first", extra).awaitServing();
+
+    assertEquals(DataFormat.LATEST, server.backends.format().current());
+    assertEquals(
+        DataFormat.LATEST,
+        StoreIdentity.read(backup.coordination(), deadline()).orElseThrow().format(),
+        "[RT-15/format]");
   }
 
   @Test

@@ -14,6 +14,11 @@ final class TimelineMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.ofEngine(
+                "lets a rollback of the home lower the format",
+                TEST + "raisesFormatThatRollbackOfHomeHasLowered",
+                "RT-15/format")
+            .edit("deployment/StoreIdentity.java", "stored.raisedTo(last.format)", "stored"),
+        Mutant.ofEngine(
                 "takes a clone of the home for a move",
                 CLONE + "isolatesNewServerOnClone",
                 "OPS-23/isolated")
