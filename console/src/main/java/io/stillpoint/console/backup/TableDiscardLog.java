@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     header = "Deletes a table's change log, such as a damaged one.",
     description =
-        "First disable the table's stream and point-in-time recovery, and afterward enable them again. The items stay. The records of its earlier streams are lost.",
+        "First disable the table's stream and point-in-time recovery, and afterward enable them again. The items stay. Its stream records are lost, and disabling recovery ends the restores to earlier times.",
     footer = "  table:discard-log Music")
 public final class TableDiscardLog extends ShellCommand {
   @Reference volatile Optional<TableVerifier> verifierService;

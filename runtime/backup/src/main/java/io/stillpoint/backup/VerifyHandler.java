@@ -171,7 +171,7 @@ final class VerifyHandler extends BackupJobHandler {
                   context.host().changeLogs(), context.stores().store(), archives, total, result)
               : new TableCheck(
                   job().table(),
-                  new TableCheck.Remedies(
+                  new TableCheck.Allowed(
                       job().get(Parameter.REPAIR) != null,
                       job().get(Parameter.DELETE_DAMAGED) != null),
                   result,

@@ -61,7 +61,7 @@ abstract class VerifyFixture extends BackupFixture {
   static final int INDEX = Spaces.FIRST_INDEX;
   static final int EXPIRY = INDEX + 1;
   static final String DAMAGED =
-      "InternalServerError: Stored data that the request needs is damaged. The operator can find it with health:check. See the server log.";
+      "InternalServerError: Stored data that the request needs is damaged; see the health check 'checksums'. See the server log.";
 
   /** Runs before each read of the table, with the number of the space. */
   volatile IntConsumer beforeRead = space -> {};

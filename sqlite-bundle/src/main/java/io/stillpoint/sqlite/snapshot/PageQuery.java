@@ -2,10 +2,8 @@ package io.stillpoint.sqlite.snapshot;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.storage.Relation;
 import io.stillpoint.sqlite.storage.Rows;
@@ -53,11 +51,10 @@ record PageQuery(TableId table, int space, Relation relation, PageOrder order) {
           return new Page(entries, last, true);
         }
         byte[] key = Rows.bytes(rows, 2);
-        EntryKey entryKey = relation.entryKey(key);
-        Bytes value = Rows.value(rows, 4, new ReadKey(table, space, entryKey));
+        Entry entry = Rows.entry(rows, 3, new ReadKey(table, space, relation.entryKey(key)));
         last = new PageOrder.Position(Bytes.wrap(key), rows.getLong(1));
-        entries.add(new Entry(entryKey, WriteId.of(Rows.bytes(rows, 3)), value));
-        bytes += key.length + value.length();
+        entries.add(entry);
+        bytes += key.length + entry.value().length();
       }
     }
     return new Page(entries, last, false);

@@ -7,7 +7,6 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.TableState;
-import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.support.concurrent.ResultLimit;
@@ -60,10 +59,7 @@ final class PointReads {
     select.setLong(2, row.number());
     try (ResultSet rows = select.executeQuery()) {
       requireCurrent(rows, table);
-      byte[] writeId = rows.getBytes(3);
-      return writeId == null
-          ? null
-          : new Entry(key, WriteId.of(writeId), Rows.value(rows, 4, address));
+      return rows.getBytes(3) == null ? null : Rows.entry(rows, 3, address);
     }
   }
 
@@ -123,12 +119,7 @@ final class PointReads {
     PreparedStatement select = connection.prepare(relation.selectSql());
     select.setBytes(1, relation.key(key));
     try (ResultSet rows = select.executeQuery()) {
-      return rows.next()
-          ? new Entry(
-              key,
-              WriteId.of(rows.getBytes(1)),
-              Rows.value(rows, 2, new ReadKey(row.table().id(), space, key)))
-          : null;
+      return rows.next() ? Rows.entry(rows, 1, new ReadKey(row.table().id(), space, key)) : null;
     }
   }
 

@@ -95,15 +95,15 @@ final class RangeReads {
           return new Page(entries, true);
         }
         EntryKey key = relation.entryKey(rows.getBytes(1));
-        Bytes value =
-            switch (request.fetch()) {
-              case KEYS -> Bytes.EMPTY;
-              case HEADERS -> Rows.header(rows, 3);
-              case VALUES ->
-                  Rows.value(rows, 3, new ReadKey(row.table().id(), request.space(), key));
-            };
-        entries.add(new Entry(key, WriteId.of(rows.getBytes(2)), value));
-        bytes += (long) key.partition().length() + key.sort().length() + value.length();
+        Entry entry =
+            request.fetch() == Fetch.VALUES
+                ? Rows.entry(rows, 2, new ReadKey(row.table().id(), request.space(), key))
+                : new Entry(
+                    key,
+                    WriteId.of(rows.getBytes(2)),
+                    request.fetch() == Fetch.KEYS ? Bytes.EMPTY : Rows.header(rows, 3));
+        entries.add(entry);
+        bytes += (long) key.partition().length() + key.sort().length() + entry.value().length();
       }
     } catch (DamagedEntryException e) {
       if (entries.isEmpty()) {

@@ -2,6 +2,7 @@ package io.stillpoint.sqlite.storage;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.DamagedEntryException;
+import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.ReadKey;
@@ -56,18 +57,19 @@ public final class Rows {
   }
 
   /**
-   * Reads and verifies a value.
+   * Reads and verifies an entry.
    *
-   * @param column the index of {@code h}, which {@code v} must follow directly
+   * @param column the index of {@code w}, which {@code h} and {@code v} must follow directly
    * @throws DamagedEntryException if the checksum does not match
    */
-  public static Bytes value(ResultSet rows, int column, ReadKey address) throws SQLException {
-    byte[] header = bytes(rows, column);
-    byte[] value = bytes(rows, column + 1);
+  public static Entry entry(ResultSet rows, int column, ReadKey address) throws SQLException {
+    WriteId writeId = WriteId.of(bytes(rows, column));
+    byte[] header = bytes(rows, column + 1);
+    byte[] value = bytes(rows, column + 2);
     if (!Arrays.equals(header, header(value))) {
-      throw new DamagedEntryException(address);
+      throw new DamagedEntryException(address, writeId);
     }
-    return Bytes.wrap(value);
+    return new Entry(address.key(), writeId, Bytes.wrap(value));
   }
 
   static void put(

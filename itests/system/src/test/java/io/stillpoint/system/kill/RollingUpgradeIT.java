@@ -2,6 +2,7 @@ package io.stillpoint.system.kill;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,7 +33,6 @@ class RollingUpgradeIT {
   private static final int OPERATIONS_PER_PHASE = 200;
   private static final String FINALIZE = "upgrade:finalize --yes";
   private static final String CHECKSUMMED = "SELECT count(*) FROM %s WHERE substr(v, 10, 1) <> '{'";
-  private static final String CONTENTS = "SELECT schema_to_xml('stillpoint', true, false, '')";
 
   @TempDir Path folder;
   private final UrlServers deployment = new UrlServers();
@@ -92,12 +92,12 @@ class RollingUpgradeIT {
     for (ServerProcess server : servers) {
       server.stop();
     }
-    String before = query(CONTENTS);
+    List<String> before = contents();
     for (ServerProcess server : List.of(servers.get(0), deployment.add(folder.resolve("c"), url))) {
       AssertionError refused = assertThrows(AssertionError.class, server.use(older)::start);
       assertTrue(refused.getMessage().contains("start the newer version"), refused::getMessage);
     }
-    assertEquals(before, query(CONTENTS));
+    assertIterableEquals(before, contents());
     query("SELECT count(*) FROM stillpoint.items('load')");
     servers.get(0).use(newer).start();
     servers.get(0).command("table:verify load");
@@ -129,6 +129,14 @@ class RollingUpgradeIT {
 
   private String query(String select) throws SQLException {
     return UrlServers.query(url, select);
+  }
+
+  /** Leaves out the counter that the backend raises whenever it is the first to connect. */
+  private List<String> contents() throws SQLException {
+    return query("SELECT schema_to_xml('stillpoint', true, false, '')")
+        .replaceFirst("(?s)<recovery_epoch>.*</recovery_epoch>", "")
+        .lines()
+        .toList();
   }
 
   private String relationOf(String name) throws SQLException {

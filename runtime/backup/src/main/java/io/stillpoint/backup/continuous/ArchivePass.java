@@ -290,10 +290,19 @@ final class ArchivePass {
   }
 
   private LogEnd sequence(ChangeLog log) {
-    boolean sequenced = logs.sequencer().catchUp(log, Deadline.after(SLICE));
-    // A heartbeat may have taken the archive beyond the log's time.
-    logs.sequencer().advanceTime(log, previous.archive().latest());
-    return new LogEnd(log.head(), sequenced && table.status() == TableStatus.DELETING);
+    try {
+      boolean sequenced = logs.sequencer().catchUp(log, Deadline.after(SLICE));
+      // A heartbeat may have taken the archive beyond the log's time.
+      logs.sequencer().advanceTime(log, previous.archive().latest());
+      return new LogEnd(log.head(), sequenced && table.status() == TableStatus.DELETING);
+    } catch (DamagedEntryException e) {
+      // One more pass archives the records that precede the damaged one.
+      LogHead head = log.head();
+      if (nextChunk == head.next() || toMillis(head.time()).isBefore(previous.archive().latest())) {
+        throw e;
+      }
+      return new LogEnd(head, false);
+    }
   }
 
   /** Reads the change records of one file, and returns whether it reached the end. */

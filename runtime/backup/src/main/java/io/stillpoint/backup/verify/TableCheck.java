@@ -42,7 +42,7 @@ public final class TableCheck extends Check {
   private static final int EXAMINED_ENTRIES = 500;
 
   /** What the check may change. */
-  public record Remedies(boolean repairEntries, boolean deleteDamagedItems) {}
+  public record Allowed(boolean repairEntries, boolean deleteDamagedItems) {}
 
   private sealed interface Pass {
     record Summing(BucketSums sums) implements Pass {}
@@ -54,7 +54,7 @@ public final class TableCheck extends Check {
   /** The derived spaces that were complete when the job was requested. */
   private final List<Integer> spaces;
 
-  private final Remedies remedies;
+  private final Allowed allowed;
   private Pass pass = new Pass.Examining(item -> true);
 
   /** The space that the pass is scanning. */
@@ -67,11 +67,11 @@ public final class TableCheck extends Check {
    */
   public TableCheck(
       TableDefinition table,
-      Remedies remedies,
+      Allowed allowed,
       Verification result,
       @Nullable ScanPosition position) {
     super(position == null ? result.withItems(0) : result);
-    this.remedies = remedies;
+    this.allowed = allowed;
     spaces = WriteContributors.completeSpaces(table);
     if (position != null) {
       space = position.space();
@@ -222,7 +222,7 @@ public final class TableCheck extends Check {
     TableDefinition table = data.copy().definition();
     if (!isIntact(table, item)) {
       // Each deleted item is named, which also limits what a backend that misreads all can cost.
-      boolean deleted = remedies.deleteDamagedItems() && result.hasRoom() && delete(data, item);
+      boolean deleted = allowed.deleteDamagedItems() && result.hasRoom() && delete(data, item);
       report(
           () -> "Damaged item: " + format(table, item.key()),
           deleted ? Remedy.DELETED : Remedy.NONE);
@@ -237,7 +237,7 @@ public final class TableCheck extends Check {
 
   /** Reports a derived entry if it really is wrong, after repairing it if that was requested. */
   private void confirm(DerivedSpace derived, Suspect suspect) {
-    Optional<Mismatch> mismatch = derived.confirm(suspect, remedies.repairEntries());
+    Optional<Mismatch> mismatch = derived.confirm(suspect, allowed.repairEntries());
     if (mismatch.isPresent()) {
       TableDefinition table = derived.data().copy().definition();
       String item =

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
  *
  * @param time when it started
  * @param mismatches the number of all mismatches, including the repaired ones
+ * @param repaired also counts the damaged items that were deleted
  * @param findings describes the first mismatches; contains item keys, so it must not be logged
  */
 public record Verification(

@@ -102,6 +102,10 @@ public record ChangeLog(
     for (Entry entry :
         range(Spaces.STREAM, range, Chunk.CHUNKS_PER_PARTITION, maxBytes, fetch).entries()) {
       if (bytes < maxBytes && entry.key().equals(locate(Chunk.key(from + chunks.size())))) {
+        if (fetch == Fetch.HEADERS && !Chunk.hasKnownFormat(entry.value())) {
+          // Only the whole value tells damage from a later format.
+          return chunks(from, to, Fetch.VALUES, maxBytes);
+        }
         Chunk chunk = Chunk.decode(from + chunks.size(), entry.value());
         chunks.add(chunk);
         bytes += fetch == Fetch.VALUES ? chunk.plainLength() : 0;
@@ -190,7 +194,7 @@ public record ChangeLog(
    * Gives up the records of a log that may have gaps, and makes the archiver start a new archive.
    * Nobody else may use the log meanwhile. The chunks stay until the table is deleted.
    */
-  public void discard() {
+  public void skipToEnd() {
     List<Change> changes = new ArrayList<>(HeadLocator.reset(this));
     changes.add(delete(ArchiveCheckpoint.KEY, Expectation.any()));
     commit(changes);
@@ -253,7 +257,7 @@ public record ChangeLog(
   }
 
   /** Removes the settings, which ends the work on the log and makes this object stale. */
-  LocatedTable close() {
+  LocatedTable removeSettings() {
     if (settings().isRecording() || table.definition().swap() != null) {
       throw inUse();
     }
@@ -261,12 +265,12 @@ public record ChangeLog(
   }
 
   /**
-   * Deletes some entries of a {@linkplain #close closed} log, without reading their values.
+   * Deletes some entries of a log that has {@linkplain #removeSettings no settings}, without
+   * reading their values.
    *
-   * @param from null to begin
    * @return where to continue, or null at the end of the space
    */
-  @Nullable EntryKey erase(int space, @Nullable EntryKey from) {
+  @Nullable EntryKey erase(int space, EntryKey from) {
     if (table.definition().setting(ChangeLogSettings.SETTING).isPresent()) {
       throw inUse();
     }
@@ -275,13 +279,14 @@ public record ChangeLog(
     if (entries.isEmpty()) {
       return null;
     }
-    commit(
-        entries.stream()
-            .map(
-                entry ->
-                    Change.delete(table.id(), space, entry.key(), Expectation.unchanged(entry)))
-            .toList());
-    return entries.get(entries.size() - 1).key().next();
+    List<Change> failed =
+        commit(
+            entries.stream()
+                .map(
+                    entry ->
+                        Change.delete(table.id(), space, entry.key(), Expectation.unchanged(entry)))
+                .toList());
+    return failed.isEmpty() ? entries.get(entries.size() - 1).key().next() : from;
   }
 
   private ServiceException inUse() {

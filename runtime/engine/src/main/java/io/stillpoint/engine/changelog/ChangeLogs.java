@@ -186,25 +186,25 @@ public final class ChangeLogs implements AutoCloseable {
 
   /**
    * Deletes the log of a table, which may be sealed, and forgets its disabled streams. Blocks, and
-   * can be repeated. Returns the table as it was closed.
+   * can be repeated. Returns the new definition.
    *
    * @throws ServiceException VALIDATION if the log is in use
    */
   public TableDefinition erase(String account, TableRef ref) {
     Supplier<CallContext> contexts =
         () -> CallContext.forBackground(account, TableData.defaultDeadline());
-    LocatedTable closed = withLog(ref, contexts, ChangeLog::close);
+    LocatedTable closed = withLog(ref, contexts, ChangeLog::removeSettings);
     tables.update(closed.stored(), closed.instance());
     // A sealed table is now dropped as a whole.
     if (!closed.isSealed()) {
-      erase(closed.definition(), Spaces.STREAM);
       erase(closed.definition(), Spaces.PENDING);
+      erase(closed.definition(), Spaces.STREAM);
     }
     return closed.definition();
   }
 
   private void erase(TableDefinition table, int space) {
-    EntryKey next = null;
+    EntryKey next = EntryKey.LEAST;
     do {
       EntryKey from = next;
       next = withLog(table, log -> log.erase(space, from));

@@ -52,6 +52,11 @@ public record Chunk(long number, Bytes value) {
     return new Chunk(number, value);
   }
 
+  static boolean hasKnownFormat(Bytes header) {
+    return header.length() >= NONCE_OFFSET
+        && (header.at(0) == FORMAT || header.at(0) == COMPRESSED_FORMAT);
+  }
+
   static int newNonce() {
     return RANDOM.nextInt(NO_NONCE + 1, NONCE_LIMIT);
   }

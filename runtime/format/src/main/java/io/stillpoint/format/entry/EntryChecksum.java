@@ -84,8 +84,10 @@ public final class EntryChecksum {
 
   private static boolean hasPlainShape(ReadKey address, Bytes value) {
     if (address.space() == Spaces.STREAM) {
-      // Each kind of value there has its own format number, which its reader checks.
-      return true;
+      // A numbered entry, a chunk or a moved head, has a nonce or a chunk's number after nine
+      // bytes.
+      return address.key().sort().isEmpty()
+          || (value.length() > BODY && ByteBuffer.wrap(value.array()).getLong(HEAD) != 0);
     } else if (address.space() == Spaces.PENDING) {
       return ChangeRecord.hasShape(value);
     } else if (value.length() <= HEAD || value.at(0) != EntryHeader.FORMAT) {

@@ -49,7 +49,7 @@ class EntryChecksumTest {
     }
   }
 
-  static Stream<Sample> withKnownShape() {
+  static Stream<Sample> all() {
     Bytes digest = KeyCodec.digest(KEY);
     EntryKey expiry = new EntryKey(Bytes.utf8("1"), Bytes.wrap(new byte[8]).concat(digest));
     ChangeRecord change =
@@ -72,13 +72,8 @@ class EntryChecksumTest {
             KEY,
             VectorEntry.value(INDEX_ENTRY, VectorEntry.encode(List.of(AttributeValue.n(1))))),
         new Sample(Spaces.FIRST_INDEX, expiry, ItemEntry.value(expiry, 2, KEY.joined())),
-        new Sample(Spaces.PENDING, KEY, change.encode()));
-  }
-
-  static Stream<Sample> all() {
-    return Stream.concat(
-        withKnownShape(),
-        Stream.of(new Sample(Spaces.STREAM, KEY, Bytes.utf8("any part of a log"))));
+        new Sample(Spaces.PENDING, KEY, change.encode()),
+        new Sample(Spaces.STREAM, KEY, Bytes.utf8("any chunk of a change log")));
   }
 
   @Test
@@ -125,7 +120,7 @@ class EntryChecksumTest {
   }
 
   @ParameterizedTest
-  @MethodSource("withKnownShape")
+  @MethodSource("all")
   void detectsEveryTruncationAndEveryRunOfZeros(Sample sample) {
     int length = sample.stored().length;
     for (int from = 0; from < length; from++) {

@@ -11,6 +11,7 @@ import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
@@ -96,9 +97,10 @@ public final class DamageMonitor implements MetricSource, HealthCheck {
   private void recheck(
       String instance, DamagedEntries damaged, Deadline deadline, Set<String> problems) {
     // One entry is enough to report a space.
-    Set<List<Object>> reported = new HashSet<>();
+    record Space(TableId table, int number) {}
+    Set<Space> reported = new HashSet<>();
     for (ReadKey entry : damaged.list()) {
-      List<Object> space = List.of(entry.table(), entry.space());
+      Space space = new Space(entry.table(), entry.space());
       if (!reported.contains(space)) {
         Optional<StoredTable> table = tableIfDamaged(backends.unleased(instance), entry, deadline);
         if (table.isPresent()) {
@@ -118,6 +120,7 @@ public final class DamageMonitor implements MetricSource, HealthCheck {
             .describe(entry.table(), deadline)
             .filter(found -> found.state() == TableState.LIVE)
             .filter(found -> found.spaces().contains(entry.space()));
+    // A backend need not read a queue's entry by its key.
     SortRange only = new SortRange(entry.key().sort(), entry.key().sort().next());
     KeyRange range = new KeyRange.OfPartition(entry.key().partition(), only, false);
     try {

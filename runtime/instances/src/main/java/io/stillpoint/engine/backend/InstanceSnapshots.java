@@ -46,7 +46,7 @@ public final class InstanceSnapshots {
           .describe(table.id(), deadline)
           .filter(now -> now.state() == TableState.LIVE)
           .isPresent()) {
-        throw reportWrongAnswer(GuardedSnapshots.OTHER_TABLE);
+        throw reportWrongAnswer("opened a snapshot of another table than was requested");
       }
     }
     throw new TableNotFoundException("Table '" + table.name() + "' has been deleted.");

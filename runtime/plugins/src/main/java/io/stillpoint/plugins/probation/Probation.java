@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
  * <p>The caller serializes the changes and observations. Any thread may ask for a standing.
  */
 public final class Probation {
+  /** A probation may be as short as the canary time. The rollout must still see a slowdown. */
+  private static final Duration SLOWDOWN_EXTENSION = Duration.ofMinutes(1);
+
   /** The time between the calls of {@link #observe()}. */
   public static final Duration INTERVAL = VersionWatch.INTERVAL;
 
@@ -235,9 +238,11 @@ public final class Probation {
     }
   }
 
-  /** A probation may be as short as the canary time. The rollout must still see a slowdown. */
   private Duration timeToServe(PluginStanding.OnProbation watched) {
-    return engine.timeLimits().probation().plusMinutes(watched.slowdown().isPresent() ? 1 : 0);
+    return engine
+        .timeLimits()
+        .probation()
+        .plus(watched.slowdown().isPresent() ? SLOWDOWN_EXTENSION : Duration.ZERO);
   }
 
   private void conclude(String bundle, Optional<ProbationState> result) throws IOException {

@@ -76,7 +76,7 @@ public final class ClientMessages {
       return source.clientMessage();
     }
     if (failure instanceof DamagedEntryException) {
-      return "Stored data that the request needs is damaged. The operator can find it with health:check.";
+      return "Stored data that the request needs is damaged; see the health check 'checksums'.";
     }
     if (failure instanceof SnapshotExpiredException) {
       return "The snapshot of the table was closed or has expired.";

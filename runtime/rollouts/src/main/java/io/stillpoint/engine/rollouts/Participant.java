@@ -151,6 +151,12 @@ final class Participant {
         reportFailure(applied, failed);
       }
     }
+    for (Rollout halted : store.known().content().rollouts()) {
+      if (halted.awaitsDecision()
+          && target.get().standing(halted.change()) instanceof PluginStanding.Failed failed) {
+        change(halted, current -> current.refute(self, failed.reason()));
+      }
+    }
   }
 
   private Optional<Rollout> active() {

@@ -87,6 +87,14 @@ class RolloutTest {
   }
 
   @Test
+  void acceptsSlowCanaryOnRepetitionUnlessItHasFailedSince() {
+    Rollout asking = UPDATE.askOperator("a", "It is slow.");
+    Rollout repeated = begin("again", NEW, PLAIN, "b");
+    assertFalse(repeated.following(asking).needsCanary());
+    assertTrue(repeated.following(asking.refute("a", "It throws.")).needsCanary());
+  }
+
+  @Test
   void leavesCanaryToNextServerIfFirstIsPinned() {
     Rollout next =
         new Turn.Stored().answer(UPDATE, "a", new PluginStanding.NotRun("Pinned.")).claim("b");

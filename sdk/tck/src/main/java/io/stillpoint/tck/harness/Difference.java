@@ -37,7 +37,9 @@ final class Difference {
             + ": "
             + (wanted.value().equals(found.value())
                 ? ofRecords(wanted, found)
-                : "value: " + of(wanted.value(), found.value()));
+                : (wanted.writeId().equals(found.writeId()) ? "the right write, but DAMAGED " : "")
+                    + "value: "
+                    + of(wanted.value(), found.value()));
       }
     } else if (expected instanceof Record wanted && wanted.getClass().isInstance(actual)) {
       return ofRecords(wanted, actual);

@@ -22,7 +22,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -105,15 +104,15 @@ public final class Facts {
             .distinct()
             .filter(key -> !Objects.equals(expected.get(key), actual.get(key)))
             .toList();
-    return keys.stream()
-        .limit(1)
-        .map(
-            key ->
-                key
-                    + " is "
-                    + actual.getOrDefault(key, "absent")
-                    + ", not "
-                    + expected.getOrDefault(key, "absent"))
-        .collect(Collectors.joining("", "", " (the first of " + keys.size() + " differences)"));
+    if (keys.isEmpty()) {
+      return "no difference";
+    }
+    String key = keys.get(0);
+    return "%s is %s, not %s (the first of %d differences)"
+        .formatted(
+            key,
+            actual.getOrDefault(key, "absent"),
+            expected.getOrDefault(key, "absent"),
+            keys.size());
   }
 }

@@ -168,6 +168,13 @@ public record Rollout(
     return state == State.HALTED && receipt.proven();
   }
 
+  /** A canary that fails while the operator decides is no proof, so a repetition needs another. */
+  public Rollout refute(String server, String reason) {
+    return awaitsDecision() && servers.contains(server)
+        ? enter(State.HALTED, Optional.of("Server " + server + ": " + reason))
+        : this;
+  }
+
   /** An operator who repeats the change of a rollout that awaits a decision accepts its canary. */
   public Rollout following(Rollout earlier) {
     return earlier.awaitsDecision() && earlier.change.equals(change)

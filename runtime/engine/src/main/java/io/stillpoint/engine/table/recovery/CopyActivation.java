@@ -81,7 +81,7 @@ public record CopyActivation(
     TableHandle writable =
         new TableHandle(definition.withSwap(null), copy.stored().revision(), copy.instance());
     try (Lease<StorageEngine> lease = backends.lease(copy.instance(), defaultDeadline())) {
-      new ChangeLog(writable, lease.service(), TableData::defaultDeadline).discard();
+      new ChangeLog(writable, lease.service(), TableData::defaultDeadline).skipToEnd();
     }
     return definition.with(
         ChangeLogSettings.SETTING, log.withStreamReplaced(clock.instant()).withPins(Map.of()));

@@ -482,7 +482,7 @@ class ChangeLogTest {
     Change loss = Change.delete(created.id(), Spaces.STREAM, log.head().key(), Expectation.any());
     MaintenanceWrites.commit(storage, log.table(), List.of(loss), deadline());
     assertThrows(TransientException.class, log::head);
-    log.discard();
+    log.skipToEnd();
     put("b", 1);
     assertEquals(List.of("INSERT"), events());
   }

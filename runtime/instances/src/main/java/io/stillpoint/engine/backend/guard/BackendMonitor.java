@@ -4,7 +4,6 @@ import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.settings.DataFormatSource;
 import io.stillpoint.format.entry.WriteTimes;
@@ -95,15 +94,6 @@ public final class BackendMonitor {
     listener.accept(new ContractViolation(instance, description));
   }
 
-  /**
-   * Reports a damaged entry. That fails a probation as a wrong answer does, but never leads to a
-   * quarantine, which would turn one damaged item into an outage.
-   */
-  void reportDamage(String operation, String description) {
-    counters.amend(operation, CallOutcome.WRONG);
-    LOG.debug("The backend instance '{}' {}", instance, description);
-  }
-
   public CallCounters counters() {
     return counters;
   }
@@ -122,17 +112,16 @@ public final class BackendMonitor {
     return damaged;
   }
 
-  /** Older damage says nothing about the version that happens to read it. */
-  private void onDamage(ReadKey address, WriteId writeId) {
-    remember(address);
-    if (WriteTimes.isGeneratedSince(writeId, serviceStart)) {
-      reportDamage("read", "returned an entry that it had just written with a wrong checksum");
+  /**
+   * Damage never leads to a quarantine, which would turn one item into an outage. It fails a
+   * probation only if the current service has written the entry.
+   */
+  private void onDamage(DamagedEntryException damage) {
+    if (damaged.add(damage.address())) {
+      LOG.error("Instance '{}': {}", instance, damage.getMessage());
     }
-  }
-
-  private void remember(ReadKey address) {
-    if (damaged.add(address)) {
-      LOG.error("Instance '{}': {}", instance, new DamagedEntryException(address).getMessage());
+    if (WriteTimes.isGeneratedSince(damage.writeId(), serviceStart)) {
+      counters.amend("read", CallOutcome.WRONG);
     }
   }
 
@@ -143,7 +132,7 @@ public final class BackendMonitor {
   /** Returns a failure that carries the instance's name, which is all that clients learn of it. */
   StorageException attribute(StorageException failure) {
     if (failure instanceof DamagedEntryException found) {
-      remember(found.address());
+      onDamage(found);
     }
     return InstanceFailure.attribute(instance, failure);
   }

@@ -13,7 +13,6 @@ import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.settings.DataFormatSource;
 import io.stillpoint.format.entry.EntryChecksum;
 import io.stillpoint.format.table.DataFormat;
@@ -21,7 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * the way back. The guards call this for every entry, so the rest of the engine sees only plain,
  * intact values. Methods that verify throw {@link DamagedEntryException}. Thread safe.
  *
- * @param onDamage receives each damaged entry's address and write ID
+ * @param onDamage is told of each damaged entry, also of one that only ends a page
  */
-record Checksums(DataFormatSource format, BiConsumer<ReadKey, WriteId> onDamage) {
+record Checksums(DataFormatSource format, Consumer<DamagedEntryException> onDamage) {
   Batch add(Batch batch) {
     List<Change> changes = new ArrayList<>(batch.changes());
     changes.replaceAll(
@@ -74,8 +73,9 @@ record Checksums(DataFormatSource format, BiConsumer<ReadKey, WriteId> onDamage)
     }
     Bytes plain = EntryChecksum.remove(address, entry.value());
     if (plain == null) {
-      onDamage.accept(address, entry.writeId());
-      throw new DamagedEntryException(address);
+      DamagedEntryException damage = new DamagedEntryException(address, entry.writeId());
+      onDamage.accept(damage);
+      throw damage;
     }
     return new Entry(entry.key(), entry.writeId(), plain);
   }

@@ -22,15 +22,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a {@link SnapshotEngine} and reports its contract violations: a snapshot of another table,
- * unordered items in a {@code keyOrdered} snapshot, unexpected exceptions and leaked permits.
- * {@code SampledItems} detects a cursor that silently ends early.
+ * Wraps a {@link SnapshotEngine} and reports its contract violations: unordered items in a {@code
+ * keyOrdered} snapshot, unexpected exceptions and leaked permits. {@code SampledItems} detects a
+ * cursor that silently ends early.
  */
 public final class GuardedSnapshots implements SnapshotEngine {
   /** A snapshot counts as one call, however much is read from it. */
   public static final String OPERATION = "snapshot";
-
-  public static final String OTHER_TABLE = "opened a snapshot of another table than was requested";
 
   private final SnapshotEngine snapshots;
   private final BackendMonitor monitor;
@@ -75,26 +73,13 @@ public final class GuardedSnapshots implements SnapshotEngine {
     monitor.counters().count(OPERATION, CallOutcome.ANSWERED);
     openCount.incrementAndGet();
     try {
-      TableSnapshot opened =
+      return new Snapshot(
           guarded(
-              "openTableSnapshot", () -> TableSnapshots.open(snapshots, account, table, deadline));
-      if (!isOf(opened.table(), account, table)) {
-        StorageException wrong = monitor.reportWrongAnswer(OPERATION, OTHER_TABLE);
-        opened.close();
-        throw wrong;
-      }
-      return new Snapshot(opened);
+              "openTableSnapshot", () -> TableSnapshots.open(snapshots, account, table, deadline)));
     } catch (RuntimeException e) {
       openCount.decrementAndGet();
       throw e;
     }
-  }
-
-  /** Also asks the definition, because a backend may copy the request's names into its record. */
-  private static boolean isOf(StoredTable table, String account, String name) {
-    return table.account().equals(account)
-        && table.name().equals(name)
-        && TableSnapshots.definition(table).account().equals(account);
   }
 
   /** Wraps the instance's online copy service, so that its permits are not mistaken for leaks. */

@@ -335,11 +335,12 @@ public final class GuardedStorage implements StorageEngine {
         start(operation, deadline, () -> storage.commit(stored, deadline), TIMED_OUT)
             .thenApply(
                 outcome ->
-                    requireValidWrite(operation, outcome, validator.violation(batch, outcome)))
-            .thenApply(outcome -> checksums.verify(batch, outcome));
-    return purpose == CommitPurpose.METADATA
-        ? commit
-        : commit.whenComplete((outcome, failure) -> recordFailure(failure)).thenApply(this::record);
+                    requireValidWrite(operation, outcome, validator.violation(batch, outcome)));
+    if (purpose != CommitPurpose.METADATA) {
+      commit =
+          commit.whenComplete((outcome, failure) -> recordFailure(failure)).thenApply(this::record);
+    }
+    return commit.thenApply(outcome -> checksums.verify(batch, outcome));
   }
 
   @Override

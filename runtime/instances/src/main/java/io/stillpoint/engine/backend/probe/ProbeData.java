@@ -7,6 +7,8 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.LoadedItem;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.format.entry.EntryChecksum;
+import io.stillpoint.protocol.model.StoredItem;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -59,11 +61,8 @@ final class ProbeData {
   /** Exceeds a length of 16 bits, and the page of a typical database. */
   static final int LARGE_VALUE_BYTES = 70_000;
 
-  /**
-   * The largest value of an item, without its header: 400 KB in which every character needs an
-   * escape, and room for a checksum. The probe table has no such value.
-   */
-  static final int MAX_VALUE_BYTES = 6 * 400 * 1024 + 20;
+  /** The largest value of an item, without its header. The probe table has no such value. */
+  static final int MAX_VALUE_BYTES = StoredItem.MAX_JSON_BYTES + EntryChecksum.LENGTH;
 
   static final List<LoadedItem> ITEMS = items();
 

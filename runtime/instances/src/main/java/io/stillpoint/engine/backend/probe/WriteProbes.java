@@ -128,7 +128,7 @@ record WriteProbes(StorageEngine storage, TableRevision table, Deadline deadline
     scratch.verify(key);
     scratch.verifyRange(Spaces.ITEMS);
     // About the size of the largest item without escapes.
-    scratch.commit(scratch.put(key, any(), length / 6).wantingOld());
+    scratch.commit(scratch.put(key, any(), length / 10).wantingOld());
     scratch.load(scratch.item("b"), length);
   }
 

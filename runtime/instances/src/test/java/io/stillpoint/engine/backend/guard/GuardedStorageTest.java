@@ -14,6 +14,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
+import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
@@ -425,8 +426,18 @@ class GuardedStorageTest {
   }
 
   @Test
-  void countsDamageTowardProbationOnly() {
-    monitor.reportDamage("read", "returned a damaged item");
+  void countsOnlyNewDamageThatBackendReportsAndOnlyTowardProbation() {
+    ReadKey address = new ReadKey(TABLE, 0, key(1));
+    for (boolean isNew : List.of(false, true)) {
+      StorageEngine storage =
+          guarded(
+              () -> {
+                throw new DamagedEntryException(
+                    address, isNew ? WriteId.fresh() : new WriteId(1, 1));
+              });
+      assertThrows(DamagedEntryException.class, () -> storage.describe(TABLE, defaultDeadline()));
+      assertEquals(isNew ? 1 : 0, monitor.counters().total().total().errors());
+    }
     assertEquals(1, monitor.counters().total().of("read").wrong());
     assertEquals(List.of(), violations);
   }
