@@ -87,7 +87,9 @@ public final class EntryChecksum {
       // A numbered entry, a chunk or a moved head, has a nonce or a chunk's number after nine
       // bytes.
       return address.key().sort().isEmpty()
-          || (value.length() > BODY && ByteBuffer.wrap(value.array()).getLong(HEAD) != 0);
+          || (value.length() > BODY
+              && value.at(HEAD) == 0
+              && ByteBuffer.wrap(value.array()).getLong(HEAD) != 0);
     } else if (address.space() == Spaces.PENDING) {
       return ChangeRecord.hasShape(value);
     } else if (value.length() <= HEAD || value.at(0) != EntryHeader.FORMAT) {

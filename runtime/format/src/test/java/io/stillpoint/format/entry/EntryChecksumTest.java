@@ -73,7 +73,7 @@ class EntryChecksumTest {
             VectorEntry.value(INDEX_ENTRY, VectorEntry.encode(List.of(AttributeValue.n(1))))),
         new Sample(Spaces.FIRST_INDEX, expiry, ItemEntry.value(expiry, 2, KEY.joined())),
         new Sample(Spaces.PENDING, KEY, change.encode()),
-        new Sample(Spaces.STREAM, KEY, Bytes.utf8("any chunk of a change log")));
+        new Sample(Spaces.STREAM, KEY, Bytes.utf8("its head,\0nonces and records")));
   }
 
   @Test

@@ -35,7 +35,10 @@ public final class InstanceSnapshots {
   public TableSnapshot open(StoredTable table) {
     Deadline deadline = Deadline.after(SnapshotDirectory.OPEN_TIMEOUT);
     TableSnapshot snapshot = service.openTableSnapshot(table.account(), table.name(), deadline);
-    if (snapshot.table().id().equals(table.id())) {
+    StoredTable found = snapshot.table();
+    if (found.id().equals(table.id())
+        && found.account().equals(table.account())
+        && found.name().equals(table.name())) {
       return snapshot;
     }
     snapshot.close();
