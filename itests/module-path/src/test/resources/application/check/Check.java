@@ -139,7 +139,8 @@ public final class Check {
             timelines,
             contents,
             guard,
-            gate);
+            gate,
+            servers);
     DefinitionCache definitions = new DefinitionCache();
     PlacementRules placementRules = new PlacementRules(backends, metadata, servers, timelines);
     Inventory inventory = new Inventory(backends, metadata, registry, definitions);

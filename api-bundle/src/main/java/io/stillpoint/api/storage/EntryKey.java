@@ -57,7 +57,20 @@ public record EntryKey(Bytes partition, Bytes sort) implements Comparable<EntryK
         break;
       }
     }
-    throw new IllegalArgumentException("not a joined key: " + joined);
+    throw new MalformedException();
+  }
+
+  /**
+   * Thrown by {@link #split}. A backend may pass it on for a stored key: the engine then fails the
+   * call, but does not blame the backend. Since contract 1.2.
+   */
+  public static final class MalformedException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    private MalformedException() {
+      // The key is a client's data.
+      super("a stored key is damaged");
+    }
   }
 
   /**

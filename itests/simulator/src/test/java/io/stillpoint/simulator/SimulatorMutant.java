@@ -122,13 +122,13 @@ enum SimulatorMutant {
   /** A restore of the home undoes the finalization of an upgrade. */
   LOWERED_FORMAT(
       List.of(Action.FINALIZE_UPGRADE, Fault.ROLLBACK),
-      new Mutant.Edit("deployment/StoreIdentity.java", "stored.raisedTo(last.format)", "stored")),
+      new Mutant.Edit("deployment/InstanceVerifier.java", "stored.raisedTo(reached)", "stored")),
 
   /** Items get no checksums, so a damaged one is served. */
   NO_CHECKSUMS(
       List.of(Action.DAMAGE_ITEM),
       new Mutant.Edit(
-          "backend/guard/Checksums.java", "EntryChecksum.add(address, value)", "value")),
+          "backend/guard/Checksums.java", "EntryChecksum.add(address, writeId, value)", "value")),
 
   /** A scan's cursor is accepted after a swap has changed the order of the items. */
   OUTDATED_CURSOR(

@@ -8,6 +8,7 @@ import io.stillpoint.postgres.catalog.StoredKey;
 import java.nio.ByteBuffer;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,10 +114,19 @@ final class KeyBounds {
       }
     }
     if (segment != null) {
-      select.setBytes(index++, hash(segment.firstHash()));
+      select.setBytes(index++, withoutTrailingZeros(hash(segment.firstHash())));
       select.setBytes(index++, hash(segment.endHash() - 1));
     }
     return index;
+  }
+
+  /** Gives a damaged value, whose hash is cut short, a segment in which the engine finds it. */
+  private static byte[] withoutTrailingZeros(byte[] hash) {
+    int length = hash.length;
+    while (length > 0 && hash[length - 1] == 0) {
+      length--;
+    }
+    return Arrays.copyOf(hash, length);
   }
 
   private static byte[] hash(long unsigned) {

@@ -14,10 +14,10 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.postgres.catalog.Fence;
 import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.database.Session;
-import io.stillpoint.support.segment.SegmentIndexer;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -78,11 +78,11 @@ final class RangeReader {
         || !reader.readFenced(request.table(), request.space(), index::isComplete, deadline)) {
       return Optional.empty();
     }
-    return Optional.of(page(request, SegmentIndexer.buckets(segment), deadline));
+    return Optional.of(page(request, SegmentIndex.buckets(segment), deadline));
   }
 
   /** Reads through the given buckets of the segment index or, if they are null, the key index. */
-  private Page page(RangeRequest request, int @Nullable [] buckets, Deadline deadline) {
+  private Page page(RangeRequest request, @Nullable List<byte[]> buckets, Deadline deadline) {
     // Read one extra row to learn whether more follow.
     long maxRows = request.maxEntries() + 1L;
     long rows = maxRows <= 4 * INITIAL_ROW_LIMIT ? maxRows : INITIAL_ROW_LIMIT;
@@ -109,23 +109,23 @@ final class RangeReader {
   }
 
   private static Scan scan(
-      Session session, RangeRequest request, int @Nullable [] buckets, long rows)
+      Session session, RangeRequest request, @Nullable List<byte[]> buckets, long rows)
       throws SQLException {
     Relation relation = Relation.of(request.table().table(), request.space());
     KeyBounds bounds = KeyBounds.of(relation, request.range());
     String source =
         buckets == null
             ? relation.name() + bounds.where()
-            : new SegmentIndex(relation).rows(bounds, buckets.length);
+            : new SegmentIndex(relation).rows(bounds, buckets.size());
     try (PreparedStatement select = session.prepare(sql(source, bounds, request.fetch()))) {
       int index = 1;
       select.setInt(index++, request.space());
       if (buckets == null) {
         index = bounds.bind(select, index);
       } else {
-        for (int bucket : buckets) {
+        for (byte[] bucket : buckets) {
           index = bounds.bind(select, index);
-          select.setBytes(index++, new byte[] {(byte) bucket});
+          select.setBytes(index++, bucket);
         }
       }
       select.setLong(index++, rows);

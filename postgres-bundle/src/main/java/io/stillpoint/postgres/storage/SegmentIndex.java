@@ -1,13 +1,17 @@
 package io.stillpoint.postgres.storage;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.PinnedConnection;
 import io.stillpoint.postgres.database.Session;
+import io.stillpoint.support.segment.SegmentIndexer;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 
 /**
  * Builds and queries the segment index of a relation. The index has {@code substr(p, 1)} in place
@@ -57,6 +61,18 @@ record SegmentIndex(Relation relation) {
   boolean isComplete(Session session) throws SQLException {
     return session.isTrue(
         "SELECT indisvalid FROM pg_index WHERE indexrelid = to_regclass(?)", name());
+  }
+
+  /** Returns a segment's buckets. The first segment also has the values that are cut too short. */
+  static List<byte[]> buckets(KeyRange.Segment segment) {
+    List<byte[]> buckets = new ArrayList<>();
+    if (segment.firstHash() == 0) {
+      buckets.add(new byte[0]);
+    }
+    for (int bucket : SegmentIndexer.buckets(segment)) {
+      buckets.add(new byte[] {(byte) bucket});
+    }
+    return buckets;
   }
 
   /**

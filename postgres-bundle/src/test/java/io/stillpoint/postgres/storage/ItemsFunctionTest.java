@@ -70,7 +70,8 @@ class ItemsFunctionTest {
 
   private static Entry withChecksum(StoredTable table, Entry entry) {
     ReadKey address = new ReadKey(table.id(), Spaces.ITEMS, entry.key());
-    return new Entry(entry.key(), entry.writeId(), EntryChecksum.add(address, entry.value()));
+    return new Entry(
+        entry.key(), entry.writeId(), EntryChecksum.add(address, entry.writeId(), entry.value()));
   }
 
   @Test

@@ -264,6 +264,31 @@ class DamageTest extends VerifyFixture {
                 .anyMatch(time -> Double.parseDouble(time) > now));
   }
 
+  @Test
+  void deliversRecordsBeforeDamagedChunkAndLetsDeletionEnd() {
+    String stream = enableStream();
+    for (int item = 0; item < 2; item++) {
+      put(item, "b");
+      // Sequences the write into a chunk of its own.
+      server.client.ok("GetRecords", iterator(stream));
+    }
+    List<Entry> log = data().page(Spaces.STREAM, null, 10).entries();
+    damage(
+        Spaces.STREAM,
+        0,
+        log.get(log.size() - 1).key(),
+        value -> Bytes.wrap(new byte[value.length()]));
+
+    String page = server.client.ok("GetRecords", iterator(stream));
+    assertEquals(List.of("0"), values("Keys':\\{'k':\\{'N", page));
+    assertContains("damaged change log", health());
+
+    server.client.ok("DeleteTable", "{'TableName':'Far'}");
+    admin().discardChangeLog(ACCOUNT, TABLE);
+    server.engine.clock.advanceUntil(
+        "the table is gone", () -> !server.engine.list("{}").contains(TABLE));
+  }
+
   private void holdBackSequencer(Batch batch) {
     if (batch.changes().stream()
         .anyMatch(change -> change.space() == Spaces.PENDING && change.value() == null)) {

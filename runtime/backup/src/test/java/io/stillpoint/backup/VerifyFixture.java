@@ -33,6 +33,7 @@ import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.format.entry.EntryChecksum;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.protocol.model.StoredItem;
@@ -220,12 +221,14 @@ abstract class VerifyFixture extends BackupFixture {
       int item = random.nextInt(ITEMS);
       int space = random.nextBoolean() ? Spaces.ITEMS : INDEX;
       EntryKey key = space == INDEX ? derived(INDEX, item).key() : key(item);
-      Bytes intact = damage(space, item, key, value -> damaged(value, random));
+      Bytes intact = data().salvage(space, key).value();
+      damage(space, item, key, value -> damaged(value, random));
       for (List<String> request : readsOf(space, "{'k':{'N':'" + item + "'}}")) {
         assertEquals(DAMAGED, server.client.fails(request.get(0), request.get(1)), request.get(0));
       }
       get((item + 1) % ITEMS);
-      damage(space, item, key, value -> intact);
+      plant(space, item, key, intact);
+      put(item, "a");
       get(item);
     }
     assertEquals(List.of(), server.engine.deployment.get(InstanceQuarantine.class).list());
@@ -267,10 +270,11 @@ abstract class VerifyFixture extends BackupFixture {
     List<ReadKey> address = List.of(new ReadKey(table.table(), space, key));
     Entry found =
         Stages.await(unguarded.read(List.of(table), address, true, TestEngine.deadline())).get(0);
-    Change put =
-        Change.put(table.table(), space, key, Expectation.any(), change.apply(found.value()));
-    // An ID of another process, as old damage has.
+    // An ID of another process, as old damage has. The checksum is right for it before the change.
     WriteId id = new WriteId(0, ThreadLocalRandom.current().nextLong());
+    Bytes plain = EntryChecksum.remove(address.get(0), found.writeId(), found.value());
+    Bytes changed = change.apply(EntryChecksum.add(address.get(0), id, plain));
+    Change put = Change.put(table.table(), space, key, Expectation.any(), changed);
     Batch batch = new Batch(id, List.of(table), List.of(put.ownedBy(key(owner))));
     assertEquals(
         CommitOutcome.Applied.WITHOUT_OLD,

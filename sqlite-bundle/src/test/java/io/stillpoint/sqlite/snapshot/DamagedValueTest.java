@@ -3,10 +3,8 @@ package io.stillpoint.sqlite.snapshot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.error.InternalException;
-import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.DamagedEntryException;
@@ -67,8 +65,7 @@ class DamagedValueTest {
                   .openTableSnapshot(
                       TestTables.ACCOUNT, "a", Deadline.after(Duration.ofSeconds(30)));
           EntryCursor items = snapshot.items()) {
-        String message = assertThrows(StorageException.class, items::next).getMessage();
-        assertTrue(message.contains("an entry of table 'a' is damaged"), message);
+        assertThrows(DamagedEntryException.class, items::next);
       }
     }
     // Losing the checksum as well must not hide the damage.

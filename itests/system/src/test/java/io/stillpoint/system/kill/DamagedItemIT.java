@@ -8,6 +8,7 @@ import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.from
 
 import io.stillpoint.system.Waits;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,15 @@ class DamagedItemIT {
             server.shell("snapshot:export Orders " + data.resolve("export")), "is damaged");
         assertContains(server.shell("table:verify Orders"), "Damaged item: {\"id\":{\"S\":\"7\"}}");
 
+        String relation = UrlServers.itemsRelation(url, "Orders");
+        for (int length : List.of(6, 0)) {
+          UrlServers.query(
+              url, "UPDATE %s SET v = substr(v, 1, %d) RETURNING 1".formatted(relation, length));
+          assertEquals(1, failingSegments(sdk, 2));
+          // So many segments are read through an index.
+          assertEquals(1, failingSegments(sdk, 8));
+        }
+
         server.command("backup:restore good Restored");
         server.command("table:verify Orders --delete-damaged --repair");
         sdk.putItem(r -> r.tableName("Orders").item(read(sdk, "Restored")));
@@ -74,6 +84,20 @@ class DamagedItemIT {
 
   private static Map<String, AttributeValue> read(DynamoDbClient sdk, String table) {
     return sdk.getItem(r -> r.tableName(table).key(KEY).consistentRead(true)).item();
+  }
+
+  private static long failingSegments(DynamoDbClient sdk, int total) {
+    long failing = 0;
+    for (int i = 0; i < total; i++) {
+      int segment = i;
+      try {
+        assertEquals(
+            0, sdk.scan(r -> r.tableName("Orders").segment(segment).totalSegments(total)).count());
+      } catch (InternalServerErrorException e) {
+        failing++;
+      }
+    }
+    return failing;
   }
 
   private static void assertContains(String output, String expected) {

@@ -27,7 +27,7 @@ final class ChecksumMutants {
         Mutant.ofEngine("checks no item that a commit has replaced", COMMIT, "OPS-28/old")
             .edit(CHECKSUMS, "!applied.old().isEmpty()", "false"),
         Mutant.ofEngine("loads entries without checksums", LOAD, "OPS-28/load")
-            .edit(CHECKSUMS, "add(address, entry.value())", "entry.value()"),
+            .edit(CHECKSUMS, "add(address, entry.writeId(), entry.value())", "entry.value()"),
         Mutant.ofEngine("loads whole items without checksums", LOAD, "OPS-28/load")
             .edit(CHECKSUMS, "add(table, Spaces.ITEMS, item.item())", "item.item()"),
         Mutant.ofEngine("loads the index entries of items without checksums", LOAD, "OPS-28/load")

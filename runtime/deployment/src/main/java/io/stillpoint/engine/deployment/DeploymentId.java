@@ -83,7 +83,7 @@ public final class DeploymentId {
   /** Lets the servers write the latest formats, for good. No earlier version may be running. */
   public void raiseFormat(Deadline deadline) {
     try (Lease<CoordinationStore> store = metadata.lease()) {
-      databases.raiseFormat(
+      databases.noteFormat(
           StoreIdentity.update(store.service(), old -> old.raisedTo(DataFormat.LATEST), deadline));
     }
   }

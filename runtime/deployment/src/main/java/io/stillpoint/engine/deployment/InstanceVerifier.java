@@ -19,6 +19,7 @@ import io.stillpoint.engine.deployment.ownership.Decision.Subject;
 import io.stillpoint.engine.deployment.ownership.Evidence.Role;
 import io.stillpoint.engine.deployment.ownership.Observation;
 import io.stillpoint.engine.deployment.ownership.Observation.Kinship;
+import io.stillpoint.format.table.DataFormat;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.metadata.StoreLostException;
@@ -57,6 +58,7 @@ public final class InstanceVerifier {
   private final InstanceContents contents;
   private final OwnershipGuard guard;
   private final VersionGate gate;
+  private final ServerRegistry servers;
 
   @Activate
   public InstanceVerifier(
@@ -68,7 +70,9 @@ public final class InstanceVerifier {
       @Reference Timelines timelines,
       @Reference InstanceContents contents,
       @Reference OwnershipGuard guard,
-      @Reference VersionGate gate) {
+      @Reference VersionGate gate,
+      @Reference ServerRegistry servers) {
+    this.servers = servers;
     this.gate = gate;
     this.metadata = metadata;
     this.databases = databases;
@@ -330,6 +334,20 @@ public final class InstanceVerifier {
       }
     }
     databases.refreshUsed(() -> contents.instancesWithTables(deadline));
+    databases.lostFormat().ifPresent(reached -> raiseAgain(reached, deadline));
+  }
+
+  /**
+   * A restore of the home leaves the newer formats in the other instances, so older servers must be
+   * kept out again. One that has got in already must not meet even more of them.
+   */
+  private void raiseAgain(DataFormat reached, Deadline deadline) {
+    if (servers.unableToRead(reached, deadline).isEmpty()) {
+      try (Lease<CoordinationStore> store = metadata.lease()) {
+        databases.noteFormat(
+            StoreIdentity.update(store.service(), stored -> stored.raisedTo(reached), deadline));
+      }
+    }
   }
 
   /** A bound server's store that has no ID may be in the middle of a restore, and is left alone. */
@@ -345,11 +363,7 @@ public final class InstanceVerifier {
       // An upgrade was finalized without this server.
       return e.unsupportedFormat().isPresent();
     }
-    found.ifPresent(databases::raiseFormat);
-    return found
-        .map(
-            id ->
-                !id.deployment().equals(last.deployment()) || !id.format().includes(last.format()))
-        .orElse(!databases.isBound());
+    found.ifPresent(databases::noteFormat);
+    return found.map(id -> !id.deployment().equals(last.deployment())).orElse(!databases.isBound());
   }
 }

@@ -138,7 +138,6 @@ public final class KnownDatabases {
     this.state = state;
     saved = state.section("databases", Facts.CODEC, new Facts(null, null, Map.of(), Set.of()));
     facts = saved.get();
-    lastStore().map(StoreIdentity::format).ifPresent(format::set);
     formerIds = state.section("formerDeployments", FORMER_IDS, Set.of());
     doubt = state.section("doubt", DOUBT, false);
   }
@@ -274,16 +273,30 @@ public final class KnownDatabases {
             facts.used());
     save(
         isBound() ? next.withUsed(Stream.concat(next.used().stream(), Stream.of(instance))) : next);
+    format.set(store.format());
     homeVerified = true;
   }
 
-  /** Records that an upgrade was finalized, unless the server has left that deployment since. */
-  synchronized void raiseFormat(StoreIdentity found) {
-    lastStore()
-        .filter(last -> last.deployment().equals(found.deployment()))
-        .filter(last -> !last.format().includes(found.format()))
-        .map(last -> last.raisedTo(found.format()))
-        .ifPresent(next -> save(new Facts(facts.home(), next, facts.locations(), facts.used())));
+  /** Follows the format in the metadata store, and remembers the highest so far. */
+  synchronized void noteFormat(StoreIdentity found) {
+    StoreIdentity last = facts.store();
+    if (last != null && last.deployment().equals(found.deployment())) {
+      if (!last.format().includes(found.format())) {
+        save(
+            new Facts(
+                facts.home(), last.raisedTo(found.format()), facts.locations(), facts.used()));
+      }
+      format.set(found.format());
+    }
+  }
+
+  /**
+   * Returns the format that the deployment had reached, if a restore of its home has lowered it.
+   */
+  Optional<DataFormat> lostFormat() {
+    return lastStore()
+        .map(StoreIdentity::format)
+        .filter(reached -> homeVerified && !format.current().includes(reached));
   }
 
   /** Returns the latest format that this server has seen in a deployment. */
@@ -344,7 +357,6 @@ public final class KnownDatabases {
 
   private void save(Facts next) {
     facts = next;
-    lastStore().map(StoreIdentity::format).ifPresent(format::set);
     try {
       saved.set(next.withUsed(next.used().stream().filter(next.locations()::containsKey)));
     } catch (AdminException e) {

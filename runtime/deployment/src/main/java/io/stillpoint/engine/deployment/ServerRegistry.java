@@ -21,6 +21,7 @@ import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.deployment.Sightings.Sighting;
 import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.format.table.DataFormat;
 import io.stillpoint.support.coordination.EpochMark;
 import java.time.Duration;
 import java.time.Instant;
@@ -239,6 +240,14 @@ public final class ServerRegistry {
   /** Returns the other servers by ID, whether live or not. */
   public List<Peer> others(Deadline deadline) {
     return toPeers(look(deadline));
+  }
+
+  /** Returns the other servers that do not know a format. A silent one may only be cut off. */
+  public List<Report> unableToRead(DataFormat format, Deadline deadline) {
+    return others(deadline).stream()
+        .map(Peer::report)
+        .filter(report -> report.details().dataFormat() < format.number())
+        .toList();
   }
 
   private static List<Peer> toPeers(List<Sighting> others) {

@@ -102,14 +102,7 @@ record StoreIdentity(
       Deadline deadline) {
     Optional<StoreIdentity> existing = read(store, deadline);
     if (existing.isPresent()) {
-      // A restore of the store does not take the newer formats out of the other instances.
-      StoreIdentity found = existing.get();
-      return previous
-          .filter(
-              last ->
-                  last.deployment.equals(found.deployment) && !found.format.includes(last.format))
-          .map(last -> update(store, stored -> stored.raisedTo(last.format), deadline))
-          .orElse(found);
+      return existing.get();
     }
     String id = random();
     Set<String> inherited = new HashSet<>(Set.of(home.join(id, deadline)));

@@ -196,7 +196,7 @@ public final class ChangeLogs implements AutoCloseable {
     LocatedTable closed = withLog(ref, contexts, ChangeLog::removeSettings);
     tables.update(closed.stored(), closed.instance());
     // A sealed table is now dropped as a whole.
-    if (!closed.isSealed()) {
+    if (closed.isLive()) {
       erase(closed.definition(), Spaces.PENDING);
       erase(closed.definition(), Spaces.STREAM);
     }

@@ -13,6 +13,7 @@ import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.deployment.timeline.Timeline;
 import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.engine.testing.TestBackend;
@@ -22,7 +23,9 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -227,11 +230,32 @@ class TimelinesTest extends TimelineFixture {
 
     Server server = start("first", extra).awaitServing();
 
-    assertEquals(DataFormat.LATEST, server.backends.format().current());
+    server.deployment.verifier.refresh(deadline());
+
+    assertEquals(DataFormat.LATEST, server.backends.format().current(), "[RT-15/format]");
     assertEquals(
         DataFormat.LATEST,
         StoreIdentity.read(backup.coordination(), deadline()).orElseThrow().format(),
         "[RT-15/format]");
+  }
+
+  @Test
+  @Tag("RT-15")
+  void keepsLoweredFormatWhileOlderServerIsListed() {
+    Servers.Activity none = new Servers.Activity(List.of(), Map.of(), 0, List.of(), List.of());
+    ServerDetails old = new ServerDetails("host", "", "0.1.0", 1, Map.of(), "OK", List.of(), none);
+    first.deployment.servers.put(
+        new ServerRegistry.Report("old", Instant.EPOCH, Map.of(), Map.of(), old), deadline());
+    StoreIdentity.update(
+        home.database.coordination(),
+        id ->
+            new StoreIdentity(
+                DataFormat.ORIGINAL, id.deployment(), id.moves(), id.inherited(), id.detached()),
+        deadline());
+
+    first.deployment.verifier.refresh(deadline());
+
+    assertEquals(DataFormat.ORIGINAL, first.backends.format().current());
   }
 
   @Test

@@ -34,6 +34,7 @@ public record ChangeRecord(
   /** Has an {@link ImageDelta} from the new image in place of the old image. */
   private static final byte DELTA_FORMAT = 2;
 
+  private static final Bytes DELETION_NOTES = Bytes.utf8("deleted/");
   private static final int DIGEST_OFFSET = 2 + WriteId.LENGTH + 2 * Long.BYTES;
   private static final int FIXED_LENGTH = DIGEST_OFFSET + 6 * Integer.BYTES;
   private static final List<Event> EVENTS_BY_CODE =
@@ -53,7 +54,11 @@ public record ChangeRecord(
 
   /** Returns the key of the entry that holds the time of an item's deletion. */
   public static EntryKey deletionNoteKey(Bytes digest) {
-    return new EntryKey(Bytes.utf8("deleted/").concat(digest), Bytes.EMPTY);
+    return new EntryKey(DELETION_NOTES.concat(digest), Bytes.EMPTY);
+  }
+
+  static boolean isDeletionNote(EntryKey key) {
+    return key.partition().startsWith(DELETION_NOTES);
   }
 
   /** Returns the length in bytes with both images in full. The encoding has at least half. */

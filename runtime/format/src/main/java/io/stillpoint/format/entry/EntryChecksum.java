@@ -2,9 +2,11 @@ package io.stillpoint.format.entry;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.format.table.SystemTables;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -16,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A stored value is the plain value's first nine bytes, a mark, the other bytes, a CRC-32C and
  * the mark again. The first nine bytes stay in place because backends read them. The checksum
- * covers the plain value and its address: the table, the space and the key.
+ * covers the plain value, its address (the table, the space and the key), and its write ID, from
+ * which the change log takes a time.
  *
  * <p>The values of 0.1.0 have no checksum, and damage must not make a value pass for one of those.
  * So a value counts as checksummed if only half of its two marks' bytes are in place, and any other
@@ -46,18 +49,19 @@ public final class EntryChecksum {
   }
 
   /** Returns the value to store. One of under nine bytes, which holds no data, stays as it is. */
-  public static Bytes add(ReadKey address, Bytes plain) {
+  public static Bytes add(ReadKey address, WriteId writeId, Bytes plain) {
     if (plain.length() < HEAD) {
       return plain;
     }
     ByteBuffer stored = ByteBuffer.allocate(plain.length() + LENGTH);
     stored.put(plain.array(), 0, HEAD).putLong(MARK);
     stored.put(plain.array(), HEAD, plain.length() - HEAD);
-    return Bytes.wrap(stored.putInt(checksum(address, plain.array())).putLong(MARK).array());
+    return Bytes.wrap(
+        stored.putInt(checksum(address, writeId, plain.array())).putLong(MARK).array());
   }
 
   /** Returns the plain value, or null if the stored one is damaged. */
-  public static @Nullable Bytes remove(ReadKey address, Bytes stored) {
+  public static @Nullable Bytes remove(ReadKey address, WriteId writeId, Bytes stored) {
     ByteBuffer in = ByteBuffer.wrap(stored.array());
     int length = stored.length();
     int markBytes =
@@ -71,7 +75,7 @@ public final class EntryChecksum {
     }
     byte[] plain = Arrays.copyOfRange(stored.array(), BODY - HEAD, length - TAIL);
     System.arraycopy(stored.array(), 0, plain, 0, HEAD);
-    return checksum(address, plain) == in.getInt(length - TAIL) ? Bytes.wrap(plain) : null;
+    return checksum(address, writeId, plain) == in.getInt(length - TAIL) ? Bytes.wrap(plain) : null;
   }
 
   private static int bytesOfMark(long found) {
@@ -84,12 +88,7 @@ public final class EntryChecksum {
 
   private static boolean hasPlainShape(ReadKey address, Bytes value) {
     if (address.space() == Spaces.STREAM) {
-      // A numbered entry, a chunk or a moved head, has a nonce or a chunk's number after nine
-      // bytes.
-      return address.key().sort().isEmpty()
-          || (value.length() > BODY
-              && value.at(HEAD) == 0
-              && ByteBuffer.wrap(value.array()).getLong(HEAD) != 0);
+      return hasShapeOfLog(address.key(), value);
     } else if (address.space() == Spaces.PENDING) {
       return ChangeRecord.hasShape(value);
     } else if (value.length() <= HEAD || value.at(0) != EntryHeader.FORMAT) {
@@ -100,14 +99,29 @@ public final class EntryChecksum {
         : IndexEntry.hasShape(address.key(), value);
   }
 
-  private static int checksum(ReadKey address, byte[] plain) {
+  private static boolean hasShapeOfLog(EntryKey key, Bytes value) {
+    if (key.sort().isEmpty()) {
+      // Only a deletion note is empty, and no head or pointer has only zeros.
+      return value.length() < HEAD
+          ? !value.isEmpty() || ChangeRecord.isDeletionNote(key)
+          : !value.equals(Bytes.wrap(new byte[value.length()]));
+    }
+    // After its first nine bytes, a chunk or a moved head has a small number above zero.
+    return value.length() > BODY
+        && value.at(HEAD) == 0
+        && ByteBuffer.wrap(value.array()).getLong(HEAD) != 0;
+  }
+
+  private static int checksum(ReadKey address, WriteId writeId, byte[] plain) {
     Bytes partition = address.key().partition();
     Bytes sort = address.key().sort();
     CRC32C crc = new CRC32C();
     crc.update(
-        ByteBuffer.allocate(2 * Long.BYTES + 3 * Integer.BYTES)
+        ByteBuffer.allocate(4 * Long.BYTES + 3 * Integer.BYTES)
             .putLong(address.table().value().getMostSignificantBits())
             .putLong(address.table().value().getLeastSignificantBits())
+            .putLong(writeId.high())
+            .putLong(writeId.low())
             .putInt(address.space())
             .putInt(partition.length())
             .putInt(sort.length())

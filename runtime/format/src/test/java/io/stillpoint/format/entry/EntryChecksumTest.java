@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EntryChecksumTest {
   private static final TableId TABLE = TableId.of("11111111-2222-4333-8444-555555555555");
   private static final EntryKey KEY = new EntryKey(Bytes.utf8("p"), Bytes.utf8("s"));
+  private static final WriteId ID = new WriteId(1, 2);
   private static final Bytes JSON = Bytes.utf8("{\"k\":{\"S\":\"p\"}}");
   private static final Bytes ITEM = ItemEntry.value(KEY, 2, JSON);
   private static final Bytes INDEX_ENTRY =
@@ -39,12 +40,13 @@ class EntryChecksumTest {
     }
 
     byte[] stored() {
-      return EntryChecksum.add(address, plain).array();
+      return EntryChecksum.add(address, ID, plain).array();
     }
 
     void assertDamaged(byte[] changed) {
       if (!Arrays.equals(changed, stored())) {
-        assertNull(EntryChecksum.remove(address, Bytes.wrap(changed)), Bytes.wrap(changed)::hex);
+        assertNull(
+            EntryChecksum.remove(address, ID, Bytes.wrap(changed)), Bytes.wrap(changed)::hex);
       }
     }
   }
@@ -80,15 +82,16 @@ class EntryChecksumTest {
   @Tag("RT-12")
   void keepsItsLayout() {
     assertEquals(
-        "0100000002148de9c5f8f9fafffbfcfdff7b226b223a7b2253223a2270227d7d3c5893cef8f9fafffbfcfdff",
+        "0100000002148de9c5f8f9fafffbfcfdff7b226b223a7b2253223a2270227d7d4136e938f8f9fafffbfcfdff",
         Bytes.wrap(new Sample(Spaces.ITEMS, KEY, ITEM).stored()).hex());
   }
 
   @ParameterizedTest
   @MethodSource("all")
   void readsValuesWithAndWithoutChecksum(Sample sample) {
-    assertEquals(sample.plain, EntryChecksum.remove(sample.address, Bytes.wrap(sample.stored())));
-    assertEquals(sample.plain, EntryChecksum.remove(sample.address, sample.plain));
+    assertEquals(
+        sample.plain, EntryChecksum.remove(sample.address, ID, Bytes.wrap(sample.stored())));
+    assertEquals(sample.plain, EntryChecksum.remove(sample.address, ID, sample.plain));
     assertEquals(Fetch.HEADERS.of(sample.plain), Fetch.HEADERS.of(Bytes.wrap(sample.stored())));
   }
 
@@ -134,16 +137,18 @@ class EntryChecksumTest {
   }
 
   @Test
-  void detectsValueAtAnotherAddress() {
-    Bytes stored = EntryChecksum.add(new ReadKey(TABLE, Spaces.FIRST_INDEX, KEY), INDEX_ENTRY);
+  void detectsAnotherAddressOrWriteId() {
+    Bytes stored = EntryChecksum.add(new ReadKey(TABLE, Spaces.FIRST_INDEX, KEY), ID, INDEX_ENTRY);
     for (ReadKey other :
         List.of(
             new ReadKey(TableId.random(), Spaces.FIRST_INDEX, KEY),
             new ReadKey(TABLE, Spaces.FIRST_INDEX + 1, KEY),
             new ReadKey(TABLE, Spaces.FIRST_INDEX, KEY.next()),
             new ReadKey(TABLE, Spaces.FIRST_INDEX, new EntryKey(Bytes.utf8("ps"), Bytes.EMPTY)))) {
-      assertNull(EntryChecksum.remove(other, stored), other::toString);
+      assertNull(EntryChecksum.remove(other, ID, stored), other::toString);
     }
+    ReadKey address = new ReadKey(TABLE, Spaces.FIRST_INDEX, KEY);
+    assertNull(EntryChecksum.remove(address, new WriteId(1, 3), stored));
   }
 
   @Test

@@ -19,6 +19,8 @@ import io.stillpoint.engine.backend.guard.BackendMonitor;
 import io.stillpoint.engine.backend.guard.DamagedEntries;
 import io.stillpoint.engine.backend.settings.DataFormatSource;
 import io.stillpoint.format.table.DataFormat;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
@@ -138,7 +140,10 @@ public final class DamageMonitor implements MetricSource, HealthCheck {
 
   private static String describe(String instance, StoredTable table, int space) {
     String text;
-    if (space == Spaces.ITEMS) {
+    TableSwap swap = TableDocument.decode(table.document()).swap();
+    if (swap != null && !swap.serves()) {
+      text = "%s is a swap's spare copy, and is damaged. swap:finish or swap:abort deletes it.";
+    } else if (space == Spaces.ITEMS) {
       text = "%s has a damaged item; table:verify names it.";
     } else if (Spaces.isIndex(space)) {
       text = "%s has a damaged index entry; run table:verify --repair.";

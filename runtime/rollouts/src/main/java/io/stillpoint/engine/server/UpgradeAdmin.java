@@ -47,11 +47,8 @@ public final class UpgradeAdmin implements Upgrades {
   }
 
   private Status read(Deadline deadline) {
-    // A silent server counts too, because it may only be cut off from the metadata store.
     List<String> older =
-        servers.others(deadline).stream()
-            .map(ServerRegistry.Peer::report)
-            .filter(report -> report.details().dataFormat() < DataFormat.LATEST.number())
+        servers.unableToRead(DataFormat.LATEST, deadline).stream()
             .map(
                 report ->
                     "%s on %s (%s)"

@@ -333,8 +333,17 @@ public final class StreamReader {
         // The size of a chunk is unknown until it has been read, and one image can have this much.
         memory.reserve(StoredItem.MAX_JSON_BYTES, log.deadlines().get());
       }
-      List<Chunk> chunks =
-          log.chunks(Chunk.numberAt(next.position()), endChunk(), Fetch.VALUES, bytesPerRead);
+      List<Chunk> chunks;
+      try {
+        chunks =
+            log.chunks(Chunk.numberAt(next.position()), endChunk(), Fetch.VALUES, bytesPerRead);
+      } catch (DamagedEntryException e) {
+        if (records.isEmpty()) {
+          throw e;
+        }
+        // The next page fails.
+        break;
+      }
       long stored = chunks.stream().mapToLong(each -> each.value().length()).sum();
       for (Chunk chunk : chunks) {
         memory.cover(bytes + stored + 2L * chunk.plainLength());

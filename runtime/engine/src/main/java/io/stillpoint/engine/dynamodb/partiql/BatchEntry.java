@@ -7,6 +7,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
+import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
@@ -188,6 +189,8 @@ final class BatchEntry {
       return ServiceException.validation(Throwables.message(e));
     } else if (e instanceof TableNotFoundException) {
       return TableDirectory.notFound();
+    } else if (e instanceof DamagedEntryException) {
+      return ServiceException.of(ErrorType.INTERNAL_SERVER_ERROR, e);
     } else if (e instanceof StorageException) {
       LOG.warn("A statement of a batch on table '{}' failed", bound().table().name(), e);
       return new ServiceException(

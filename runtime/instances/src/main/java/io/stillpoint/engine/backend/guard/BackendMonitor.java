@@ -4,6 +4,7 @@ import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.DamagedEntryException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.settings.DataFormatSource;
 import io.stillpoint.format.entry.WriteTimes;
@@ -91,7 +92,10 @@ public final class BackendMonitor {
       @Nullable Throwable cause) {
     count.accept(outcome);
     LOG.error("The backend instance '{}' {}", instance, description, cause);
-    listener.accept(new ContractViolation(instance, description));
+    // One damaged key must not take the instance's other tables away.
+    if (!(cause instanceof EntryKey.MalformedException)) {
+      listener.accept(new ContractViolation(instance, description));
+    }
   }
 
   public CallCounters counters() {

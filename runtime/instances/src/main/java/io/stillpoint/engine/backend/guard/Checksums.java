@@ -13,6 +13,7 @@ import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.settings.DataFormatSource;
 import io.stillpoint.format.entry.EntryChecksum;
 import io.stillpoint.format.table.DataFormat;
@@ -43,7 +44,7 @@ record Checksums(DataFormatSource format, Consumer<DamagedEntryException> onDama
                     change.key(),
                     change.expectation(),
                     change.kind(),
-                    add(address(change), change.value()),
+                    add(address(change), batch.writeId(), change.value()),
                     change.wantOld(),
                     change.owner()));
     return new Batch(batch.writeId(), batch.tables(), changes);
@@ -51,7 +52,7 @@ record Checksums(DataFormatSource format, Consumer<DamagedEntryException> onDama
 
   Entry add(TableId table, int space, Entry entry) {
     ReadKey address = new ReadKey(table, space, entry.key());
-    return new Entry(entry.key(), entry.writeId(), add(address, entry.value()));
+    return new Entry(entry.key(), entry.writeId(), add(address, entry.writeId(), entry.value()));
   }
 
   LoadedItem add(TableId table, LoadedItem item) {
@@ -60,10 +61,10 @@ record Checksums(DataFormatSource format, Consumer<DamagedEntryException> onDama
     return new LoadedItem(add(table, Spaces.ITEMS, item.item()), derived);
   }
 
-  private Bytes add(ReadKey address, Bytes value) {
+  private Bytes add(ReadKey address, WriteId writeId, Bytes value) {
     return format.current().includes(DataFormat.CHECKSUMS)
             && EntryChecksum.covers(address.table(), address.space())
-        ? EntryChecksum.add(address, value)
+        ? EntryChecksum.add(address, writeId, value)
         : value;
   }
 
@@ -71,7 +72,7 @@ record Checksums(DataFormatSource format, Consumer<DamagedEntryException> onDama
     if (!EntryChecksum.covers(address.table(), address.space())) {
       return entry;
     }
-    Bytes plain = EntryChecksum.remove(address, entry.value());
+    Bytes plain = EntryChecksum.remove(address, entry.writeId(), entry.value());
     if (plain == null) {
       DamagedEntryException damage = new DamagedEntryException(address, entry.writeId());
       onDamage.accept(damage);

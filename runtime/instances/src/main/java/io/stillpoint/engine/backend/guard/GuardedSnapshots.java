@@ -197,8 +197,12 @@ public final class GuardedSnapshots implements SnapshotEngine {
 
     @Override
     public @Nullable Entry next() {
-      Entry entry = guarded("next", next);
-      if (ordered && entry != null) {
+      Entry stored = guarded("next", next);
+      if (stored == null) {
+        return null;
+      }
+      Entry entry = monitor.checksums().verify(new ReadKey(table, space, stored.key()), stored);
+      if (ordered) {
         if (last != null && entry.key().compareTo(last) <= 0) {
           close();
           throw monitor.reportWrongAnswer(
@@ -206,9 +210,7 @@ public final class GuardedSnapshots implements SnapshotEngine {
         }
         last = entry.key();
       }
-      return entry == null
-          ? null
-          : monitor.checksums().verify(new ReadKey(table, space, entry.key()), entry);
+      return entry;
     }
 
     @Override

@@ -323,8 +323,9 @@ public final class GuardedStorage implements StorageEngine {
   @Override
   public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
     return start("range", deadline, () -> storage.range(request, deadline), null)
-        .thenApply(page -> requireValid("range", page, validator.violation(request, page)))
-        .thenApply(page -> checksums.verify(request, page));
+        // Checksums come first, because a damaged key would look like a page out of order.
+        .thenApply(page -> checksums.verify(request, page))
+        .thenApply(page -> requireValid("range", page, validator.violation(request, page)));
   }
 
   @Override

@@ -442,6 +442,13 @@ class GuardedStorageTest {
     assertEquals(List.of(), violations);
   }
 
+  @Test
+  void takesUndecodableKeyForNoViolation() {
+    StorageEngine storage = guarded(() -> EntryKey.split(Bytes.utf8("no terminator")));
+    assertThrows(InternalException.class, () -> storage.describe(TABLE, defaultDeadline()));
+    assertEquals(List.of(), violations);
+  }
+
   private void assertWrong(Class<? extends Exception> failure, Executable call) {
     violations.clear();
     assertThrows(failure, call);
