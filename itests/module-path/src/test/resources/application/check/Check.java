@@ -26,6 +26,7 @@ import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.catalog.WriteNotices;
 import io.stillpoint.engine.changelog.ChangeLogs;
+import io.stillpoint.engine.deployment.DeploymentId;
 import io.stillpoint.engine.deployment.HomeLocator;
 import io.stillpoint.engine.deployment.HomeName;
 import io.stillpoint.engine.deployment.InstanceProbes;
@@ -140,7 +141,7 @@ public final class Check {
             contents,
             guard,
             gate,
-            servers);
+            new DeploymentId(backends, metadata, databases, servers));
     DefinitionCache definitions = new DefinitionCache();
     PlacementRules placementRules = new PlacementRules(backends, metadata, servers, timelines);
     Inventory inventory = new Inventory(backends, metadata, registry, definitions);

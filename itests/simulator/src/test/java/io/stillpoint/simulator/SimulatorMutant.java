@@ -122,7 +122,8 @@ enum SimulatorMutant {
   /** A restore of the home undoes the finalization of an upgrade. */
   LOWERED_FORMAT(
       List.of(Action.FINALIZE_UPGRADE, Fault.ROLLBACK),
-      new Mutant.Edit("deployment/InstanceVerifier.java", "stored.raisedTo(reached)", "stored")),
+      new Mutant.Edit(
+          "deployment/InstanceVerifier.java", "id.raiseFormat(reached, deadline)", "{}")),
 
   /** Items get no checksums, so a damaged one is served. */
   NO_CHECKSUMS(

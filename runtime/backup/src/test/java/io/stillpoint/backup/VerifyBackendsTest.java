@@ -65,6 +65,7 @@ class VerifyBackendsTest extends VerifyFixture {
     createTable(storage, scanOrder);
     if (planted) {
       servesNoDamagedValue(100);
+      discardsChangeLog();
       findsAndRepairsPlantedEntries();
     } else {
       raisesNoFalseAlarm(10);

@@ -234,6 +234,17 @@ abstract class VerifyFixture extends BackupFixture {
     assertEquals(List.of(), server.engine.deployment.get(InstanceQuarantine.class).list());
   }
 
+  void discardsChangeLog() {
+    enableRecovery();
+    IntStream.range(0, ITEMS).forEach(key -> put(key, "a"));
+    server.client.ok(
+        "UpdateContinuousBackups",
+        "{'TableName':'Far','PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':false}}");
+    admin().discardChangeLog(ACCOUNT, TABLE);
+    assertEquals(List.of(), data().page(Spaces.PENDING, null, 1).entries());
+    assertEquals(List.of(), data().page(Spaces.STREAM, null, 1).entries());
+  }
+
   private static Bytes damaged(Bytes value, Random random) {
     if (random.nextInt(4) == 0) {
       return value.slice(0, random.nextInt(value.length()));

@@ -23,15 +23,18 @@ public final class DeploymentId {
   private final BackendDirectory backends;
   private final Metadata metadata;
   private final KnownDatabases databases;
+  private final ServerRegistry servers;
 
   @Activate
   public DeploymentId(
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
-      @Reference KnownDatabases databases) {
+      @Reference KnownDatabases databases,
+      @Reference ServerRegistry servers) {
     this.backends = backends;
     this.metadata = metadata;
     this.databases = databases;
+    this.servers = servers;
   }
 
   /**
@@ -80,11 +83,13 @@ public final class DeploymentId {
     }
   }
 
-  /** Lets the servers write the latest formats, for good. No earlier version may be running. */
-  public void raiseFormat(Deadline deadline) {
-    try (Lease<CoordinationStore> store = metadata.lease()) {
-      databases.noteFormat(
-          StoreIdentity.update(store.service(), old -> old.raisedTo(DataFormat.LATEST), deadline));
+  /** Lets the servers write a format, for good. Does nothing while a listed one cannot read it. */
+  public void raiseFormat(DataFormat format, Deadline deadline) {
+    if (servers.unableToRead(format, deadline).isEmpty()) {
+      try (Lease<CoordinationStore> store = metadata.lease()) {
+        databases.noteFormat(
+            StoreIdentity.update(store.service(), old -> old.raisedTo(format), deadline));
+      }
     }
   }
 

@@ -19,7 +19,6 @@ import io.stillpoint.engine.deployment.ownership.Decision.Subject;
 import io.stillpoint.engine.deployment.ownership.Evidence.Role;
 import io.stillpoint.engine.deployment.ownership.Observation;
 import io.stillpoint.engine.deployment.ownership.Observation.Kinship;
-import io.stillpoint.format.table.DataFormat;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.metadata.StoreLostException;
@@ -58,7 +57,7 @@ public final class InstanceVerifier {
   private final InstanceContents contents;
   private final OwnershipGuard guard;
   private final VersionGate gate;
-  private final ServerRegistry servers;
+  private final DeploymentId id;
 
   @Activate
   public InstanceVerifier(
@@ -71,8 +70,8 @@ public final class InstanceVerifier {
       @Reference InstanceContents contents,
       @Reference OwnershipGuard guard,
       @Reference VersionGate gate,
-      @Reference ServerRegistry servers) {
-    this.servers = servers;
+      @Reference DeploymentId id) {
+    this.id = id;
     this.gate = gate;
     this.metadata = metadata;
     this.databases = databases;
@@ -334,20 +333,8 @@ public final class InstanceVerifier {
       }
     }
     databases.refreshUsed(() -> contents.instancesWithTables(deadline));
-    databases.lostFormat().ifPresent(reached -> raiseAgain(reached, deadline));
-  }
-
-  /**
-   * A restore of the home leaves the newer formats in the other instances, so older servers must be
-   * kept out again. One that has got in already must not meet even more of them.
-   */
-  private void raiseAgain(DataFormat reached, Deadline deadline) {
-    if (servers.unableToRead(reached, deadline).isEmpty()) {
-      try (Lease<CoordinationStore> store = metadata.lease()) {
-        databases.noteFormat(
-            StoreIdentity.update(store.service(), stored -> stored.raisedTo(reached), deadline));
-      }
-    }
+    // A restore of the home leaves the newer formats in the other instances.
+    databases.lostFormat().ifPresent(reached -> id.raiseFormat(reached, deadline));
   }
 
   /** A bound server's store that has no ID may be in the middle of a restore, and is left alone. */
@@ -364,6 +351,8 @@ public final class InstanceVerifier {
       return e.unsupportedFormat().isPresent();
     }
     found.ifPresent(databases::noteFormat);
-    return found.map(id -> !id.deployment().equals(last.deployment())).orElse(!databases.isBound());
+    return found
+        .map(stored -> !stored.deployment().equals(last.deployment()))
+        .orElse(!databases.isBound());
   }
 }

@@ -17,7 +17,7 @@ final class TimelineMutants {
                 "lets a rollback of the home lower the format",
                 TEST + "raisesFormatThatRollbackOfHomeHasLowered",
                 "RT-15/format")
-            .edit("deployment/InstanceVerifier.java", "stored.raisedTo(reached)", "stored"),
+            .edit("deployment/InstanceVerifier.java", "id.raiseFormat(reached, deadline)", "{}"),
         Mutant.ofEngine(
                 "takes a clone of the home for a move",
                 CLONE + "isolatesNewServerOnClone",

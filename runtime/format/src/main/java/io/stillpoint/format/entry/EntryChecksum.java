@@ -100,11 +100,11 @@ public final class EntryChecksum {
   }
 
   private static boolean hasShapeOfLog(EntryKey key, Bytes value) {
-    if (key.sort().isEmpty()) {
-      // Only a deletion note is empty, and no head or pointer has only zeros.
-      return value.length() < HEAD
-          ? !value.isEmpty() || ChangeRecord.isDeletionNote(key)
-          : !value.equals(Bytes.wrap(new byte[value.length()]));
+    if (value.isEmpty()) {
+      return ChangeRecord.isDeletionNote(key);
+    } else if (key.sort().isEmpty()) {
+      // No head or pointer has only zeros.
+      return value.length() < HEAD || !value.equals(Bytes.wrap(new byte[value.length()]));
     }
     // After its first nine bytes, a chunk or a moved head has a small number above zero.
     return value.length() > BODY

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the users of a table's change log. A table keeps this setting once it has had a user,
- * because the log's entries remain.
+ * because the log's entries remain, unless an operator discards the log.
  *
  * @param streams oldest first; only the last one can be enabled
  * @param recoveryId when point-in-time recovery was enabled, in epoch milliseconds, or 0 while it

@@ -37,10 +37,7 @@ public final class UpgradeAdmin implements Upgrades {
         "upgrade:finalize",
         () -> {
           Deadline deadline = Deadline.after(TIMEOUT);
-          Status before = read(deadline);
-          if (before.olderServers().isEmpty()) {
-            deployment.raiseFormat(deadline);
-          }
+          deployment.raiseFormat(DataFormat.LATEST, deadline);
           // Also shows an older server that has started meanwhile.
           return read(deadline);
         });

@@ -14,6 +14,9 @@ class UpgradeMutantsTest extends MutantSuite {
                         "finalizes an upgrade despite an older server",
                         "io.stillpoint.engine.server.UpgradeAdminTest#finalizesOnlyWithoutOlderServers",
                         "RT-15/older-server")
-                    .edit("server/UpgradeAdmin.java", "before.olderServers().isEmpty()", "true"))));
+                    .edit(
+                        "deployment/DeploymentId.java",
+                        "servers.unableToRead(format, deadline).isEmpty()",
+                        "true"))));
   }
 }
