@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.config.StoreOwner;
@@ -40,6 +42,7 @@ import io.stillpoint.engine.table.lifecycle.StepListeners;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
+import io.stillpoint.format.entry.EntryChecksum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -247,16 +250,16 @@ final class BackupServer implements AutoCloseable {
         new ArrayList<>(
             List.of(client.ok("Scan", "{'TableName':'" + table + "','IndexName':'byG'}")));
     try (TableSnapshot snapshot =
-        directory
-            .snapshots("local")
-            .open(
-                backend.tables().stream()
-                    .filter(each -> each.account().equals(ACCOUNT) && each.name().equals(table))
-                    .findFirst()
-                    .orElseThrow())) {
+        backend.snapshots().openTableSnapshot(ACCOUNT, table, TestEngine.deadline())) {
       Stream.generate(snapshot.items()::next)
           .takeWhile(Objects::nonNull)
-          .forEach(entry -> contents.add(Digests.sha256(entry.value())));
+          .map(
+              entry ->
+                  EntryChecksum.remove(
+                      new ReadKey(snapshot.table().id(), Spaces.ITEMS, entry.key()),
+                      entry.writeId(),
+                      entry.value()))
+          .forEach(value -> contents.add(Digests.sha256(value)));
     }
     return contents;
   }

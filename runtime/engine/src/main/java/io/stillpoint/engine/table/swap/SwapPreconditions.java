@@ -3,6 +3,7 @@ package io.stillpoint.engine.table.swap;
 import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
 
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
@@ -76,7 +77,9 @@ public final class SwapPreconditions {
                     + "has entries in space "
                     + space
                     + " that no write contributor claims, so a swap would lose them."
-                    + " Use the Stillpoint version that wrote them.")
+                    + (space == Spaces.PENDING || space == Spaces.STREAM
+                        ? " They are left from a change log; run table:discard-log."
+                        : " Use the Stillpoint version that wrote them."))
         .toList();
   }
 
