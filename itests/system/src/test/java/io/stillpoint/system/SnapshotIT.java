@@ -168,10 +168,13 @@ class SnapshotIT {
       try (var read = connection.prepareStatement("SELECT v FROM i" + number + " ORDER BY k");
           var rows = read.executeQuery()) {
         while (rows.next()) {
-          // docs/internals/format.md: nine bytes of header, then the item.
+          // docs/internals/format.md: 17 bytes of header and mark, the item, and 12 of checksum and
+          // mark.
           byte[] bytes = rows.getBytes(1);
           lines.add(
-              "{\"Item\":" + new String(bytes, 9, bytes.length - 9, StandardCharsets.UTF_8) + "}");
+              "{\"Item\":"
+                  + new String(bytes, 17, bytes.length - 29, StandardCharsets.UTF_8)
+                  + "}");
         }
       }
     }

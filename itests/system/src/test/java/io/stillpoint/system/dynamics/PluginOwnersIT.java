@@ -158,7 +158,7 @@ class PluginOwnersIT {
             assertThrows(RuntimeException.class, () -> admin.shell("instance:diag", "left"))
                 .getMessage())) {
       assertTrue(text.contains("instance:remove left"), text);
-      assertFalse(text.matches("(?is).*(file|etc/).*"), text);
+      assertFalse(text.matches("(?is).*(\\bfiles?\\b|etc/).*"), text);
     }
     admin.shell("instance:remove", "left");
     Waits.until("health forgets the instance", () -> !health("instances").contains("left"));

@@ -16,15 +16,20 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Wraps backend services in proxies that inject the currently selected fault. */
 final class Faults {
   private volatile String fault = "";
   private volatile CountDownLatch released = new CountDownLatch(1);
 
+  /** The entry that a disordered snapshot keeps sending. Another key would fail its checksum. */
+  private final AtomicReference<Object> repeated = new AtomicReference<>();
+
   /** Selects the fault for subsequent calls and releases any hanging calls. */
   void inject(String next) {
     fault = next;
+    repeated.set(null);
     if (next.equals("hang no further calls")) {
       return;
     }
@@ -70,7 +75,8 @@ final class Faults {
       case "return wrong key: read" ->
           ((CompletionStage<?>) result)
               .thenApply(entries -> List.of(withWrongKey(((List<?>) entries).get(0))));
-      case "send out of order: next" -> result == null ? null : withWrongKey(result);
+      case "send out of order: next" ->
+          result == null ? null : repeated.updateAndGet(first -> first == null ? result : first);
       default ->
           result instanceof TableSnapshot snapshot
               ? wrap(TableSnapshot.class, snapshot)
