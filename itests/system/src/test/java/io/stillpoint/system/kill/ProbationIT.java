@@ -86,6 +86,11 @@ class ProbationIT {
   @Test
   @Order(1)
   void rollsBackVersionForOneIncompleteSnapshot() throws Exception {
+    // Only an item that stays unchanged during the export proves that the snapshot lacks it.
+    try (DynamoDbClient sdk = Workloads.connect(canary)) {
+      sdk.putItem(
+          r -> r.tableName(CountingLoad.TABLE).item(Map.of("id", AttributeValue.fromS("quiet"))));
+    }
     Path jar = jar("9.0.1", 0, DefectiveComponent.EMPTIES_USER_SNAPSHOTS);
     Future<String> update = CLIENTS.submit(() -> deployment.local(0, "backend:update " + jar));
     canary.awaitOutput(PLUGINS, "9.0.1 is on probation, and has served [1-9]");
