@@ -26,11 +26,12 @@ public final class MemoryBudget {
   public static final long MAX_ITEM_BYTES = 400 * 1024;
 
   /**
-   * The most keys to read from a backend at once. Such a read has no byte limit, and an item's JSON
-   * can have 4 MB, so this many fill at most a quarter of the heap.
+   * The most keys to read from a backend at once. Such a read has no byte limit, an item's JSON can
+   * have 4 MB, and removing its checksum copies it. So this many fill at most a quarter of the
+   * heap.
    */
   public static final int MAX_KEYS_PER_READ =
-      (int) Math.max(1, Math.min(1_000, Runtime.getRuntime().maxMemory() / (16 << 20)));
+      (int) Math.max(1, Math.min(1_000, Runtime.getRuntime().maxMemory() / (32 << 20)));
 
   /** Enough for the largest string or binary item, which a request may hold without reserving. */
   private static final long UNCOVERED_BYTES = MAX_ITEM_BYTES * 3 / 2;
