@@ -3,10 +3,16 @@ package io.stillpoint.console.backup;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.backup.admin.DisasterRecovery;
+import io.stillpoint.backup.admin.DisasterRecovery.Group;
+import io.stillpoint.backup.admin.DisasterRecovery.GroupRequest;
 import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.console.command.AccountOption;
+import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.console.job.JobDisplay;
+import io.stillpoint.engine.admin.JobState.Stage;
+import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.engine.admin.Roles;
 import io.stillpoint.plugins.SharedConfiguration;
@@ -18,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
@@ -39,6 +46,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  backup:restore before-upgrade MusicCopy --on pg",
       "  backup:restore Music MusicCopy --time 2026-12-24T09:30:00Z",
+      "  backup:restore --tables Orders,Stock --time 2026-12-24T09:30:00Z --suffix Before",
       "  backup:restore --all --master-key-file /safe/master.key --yes",
       "  backup:restore --all --source /mnt/production-backups --yes"
     })
@@ -78,6 +86,20 @@ public final class BackupRestore extends JobCommand {
   @Nullable String time;
 
   @Option(
+      names = "--tables",
+      paramLabel = "TABLE",
+      split = ",",
+      description = "With --time and --suffix: restore these tables, and split no transaction.")
+  List<String> tables = new ArrayList<>();
+
+  @Option(
+      names = "--suffix",
+      paramLabel = "TEXT",
+      description =
+          "With --tables or --all, and --time: what follows each name in the new table's.")
+  @Nullable String suffix;
+
+  @Option(
       names = "--use",
       paramLabel = "ID",
       description =
@@ -90,18 +112,21 @@ public final class BackupRestore extends JobCommand {
 
   @Override
   protected boolean isReadOnly() {
-    return all.selected && !all.confirmed;
+    return all.selected && !all.confirmed && suffix == null;
   }
 
   @Override
   protected String execute() {
-    boolean validForAll = source == null && time == null;
+    if (suffix != null || !tables.isEmpty()) {
+      return restoreGroup();
+    }
+    boolean validForAll = source == null;
     boolean validForOneTable = table != null && !all.hasOptions();
     if (all.selected ? !validForAll : !validForOneTable) {
       throw wrongOperands();
     }
-    if (time == null && !account.id().equals(new AccountOption().id())) {
-      throw usageError("--account applies only to --time.");
+    if ((time == null || all.selected) && !account.id().equals(new AccountOption().id())) {
+      throw usageError("--account applies only to --time with new table names.");
     }
     if (!all.selected && sources.size() > (time == null ? 0 : 1)) {
       throw usageError("--use applies once to --time, or to --all.");
@@ -111,10 +136,52 @@ public final class BackupRestore extends JobCommand {
             disasterRecoveryService,
             new ServerRecoveryTarget(configurationService, triggerService, roleService, this),
             instance,
+            time == null ? null : parseTime(time),
             Set.copyOf(sources),
             sourceStore.resolve(invoker(), configurationService),
             this)
         : super.execute();
+  }
+
+  private String restoreGroup() {
+    if (suffix == null || time == null || source != null || all.selected != tables.isEmpty()) {
+      throw usageError("Specify --time and --suffix, with either --tables or --all.");
+    } else if (all.hasOptions()
+        || !sources.isEmpty()
+        || sourceStore.resolve(invoker(), configurationService) != null) {
+      throw usageError(
+          "--suffix allows neither --use, --source nor the options of a disaster recovery.");
+    }
+    List<String> names = tables.stream().map(account::unqualify).toList();
+    Group group =
+        require(disasterRecoveryService)
+            .restoreGroup(new GroupRequest(account.id(), names, parseTime(time), suffix, instance));
+    StringJoiner lines = new StringJoiner("\n");
+    List<String> failures = new ArrayList<>();
+    for (String id : group.jobs()) {
+      JobSummary job = follow(id);
+      if (!job.finished()) {
+        lines.add("Job " + id + " is running; see job:list.");
+      } else if (job.stage() == Stage.COMPLETED) {
+        lines.add(describe(require(backupService), job));
+      } else {
+        failures.add(job.table() + ": " + JobDisplay.notCompleted(job));
+      }
+    }
+    if (!failures.isEmpty()) {
+      throw CommandException.failedWithOutput(
+          output.render(group, unused -> lines.toString()),
+          "The restore is incomplete. To finish it, repeat the command with --time %s.\n%s"
+              .formatted(group.cut().time(), String.join("\n", failures)));
+    }
+    lines.add(String.join(", ", group.tables()) + ": " + RestoreAll.describe(group.cut()));
+    if (!group.omitted().isEmpty()) {
+      lines.add(
+          "Not restored, for lack of an archive of that time: "
+              + String.join(", ", group.omitted())
+              + ".");
+    }
+    return output.render(group, unused -> lines.toString());
   }
 
   private RuntimeException wrongOperands() {
@@ -170,6 +237,6 @@ public final class BackupRestore extends JobCommand {
     if (all.confirmed && !all.declare.isEmpty()) {
       return Set.of(Permission.SERVER_SHELL);
     }
-    return all.selected ? super.requiredGrants() : Set.of(Permission.MOVE_TABLES);
+    return all.selected && suffix == null ? super.requiredGrants() : Set.of(Permission.MOVE_TABLES);
   }
 }

@@ -5,6 +5,7 @@ import static io.stillpoint.console.command.Services.require;
 import io.stillpoint.backup.admin.DeclarationRestore;
 import io.stillpoint.backup.admin.DisasterRecovery;
 import io.stillpoint.backup.admin.DisasterRecovery.Action;
+import io.stillpoint.backup.admin.DisasterRecovery.CutSummary;
 import io.stillpoint.backup.admin.DisasterRecovery.KeyStep;
 import io.stillpoint.backup.admin.DisasterRecovery.TableStep;
 import io.stillpoint.backup.admin.FullRestore;
@@ -18,8 +19,10 @@ import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.server.config.BackupKeys;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -32,7 +35,8 @@ import picocli.CommandLine.Option;
 final class RestoreAll {
   @Option(
       names = "--all",
-      description = "Plan the restore of all tables, settings, roles and access keys.")
+      description =
+          "Plan the restore of all tables, settings, roles and access keys. With --suffix: copy all tables instead.")
   boolean selected;
 
   @Option(names = "--yes", description = "With --all: carry out the plan.")
@@ -66,8 +70,16 @@ final class RestoreAll {
           "With --all: also restore this instance, trigger, issuer or group of settings, or 'all'; may be repeated. In a drill, they name live systems.")
   List<String> declare = new ArrayList<>();
 
+  @Option(
+      names = "--separately",
+      paramLabel = "TABLE",
+      description =
+          "With --all: restore this table, or 'all', to its own latest state, which can split transactions; may be repeated.")
+  List<String> separately = new ArrayList<>();
+
   boolean hasOptions() {
     return !declare.isEmpty()
+        || !separately.isEmpty()
         || confirmed
         || resumeTtl
         || deleted
@@ -79,6 +91,7 @@ final class RestoreAll {
       Optional<DisasterRecovery> service,
       RecoveryTarget target,
       @Nullable String instance,
+      @Nullable Instant time,
       Set<String> sources,
       @Nullable SourceStore from,
       JobCommand command) {
@@ -93,8 +106,10 @@ final class RestoreAll {
           "A trigger needs its restored table. Omit --no-wait or --declare.");
     }
 
+    var timing = new DisasterRecovery.Timing(time, Set.copyOf(separately));
     var request =
-        new DisasterRecovery.Request(deployment, instance, masterKey, deleted, sources, from);
+        new DisasterRecovery.Request(
+            deployment, instance, masterKey, deleted, sources, from, timing);
     FullRestore restore = new FullRestore(require(service), request, declare, target);
     Report report = restore.report();
     if (!confirmed) {
@@ -123,6 +138,7 @@ final class RestoreAll {
     return paragraphs(
         formatDeployment(plan),
         formatTables(plan),
+        formatInstants(plan),
         formatNotes(plan),
         formatKeys(plan),
         formatDeclarations(plan));
@@ -160,17 +176,56 @@ final class RestoreAll {
   }
 
   private static String formatTables(Report plan) {
-    TextTable tables = new TextTable("ACCOUNT", "TABLE", "ACTION", "DATA", "INSTANCE", "SETTINGS");
+    TextTable tables =
+        new TextTable("ACCOUNT", "TABLE", "ACTION", "DATA", "LEFT OUT", "INSTANCE", "SETTINGS");
     for (TableStep table : plan.tables()) {
       tables.row(
           table.account(),
           table.table(),
           Formats.words(table.action().name()),
           formatData(table),
+          formatLeftOut(table.leftOutMillis()),
           table.instance(),
           String.join(", ", table.settings()));
     }
     return tables.toString();
+  }
+
+  private static String formatLeftOut(@Nullable Long millis) {
+    return millis == null ? "" : String.format(Locale.ROOT, "%.1f s", millis / 1000.0);
+  }
+
+  /** Says which tables fit together, if the plan has the data of several. */
+  private static String formatInstants(Report plan) {
+    List<TableStep> dated =
+        plan.tables().stream()
+            .filter(table -> table.time() != null && table.action() != Action.BLOCKED)
+            .toList();
+    List<String> others =
+        dated.stream()
+            .filter(table -> table.leftOutMillis() == null)
+            .map(TableStep::table)
+            .toList();
+    StringJoiner lines = new StringJoiner("\n");
+    if (plan.cut() != null && dated.size() - others.size() > 1) {
+      lines.add("The tables with a time in LEFT OUT are of " + describe(plan.cut()));
+    }
+    if (dated.size() > 1 && !others.isEmpty()) {
+      lines.add(
+          "Of another instant, so that transactions may be split: %s."
+              .formatted(String.join(", ", others)));
+    }
+    return lines.toString();
+  }
+
+  /** Returns the end of a sentence that names a cut. */
+  static String describe(CutSummary cut) {
+    return "the cut at "
+        + cut.time()
+        + (cut.exact()
+            ? ", which splits no transaction."
+            : ". It is approximate, and may split transactions: it has changes in the format of"
+                + " 0.1.0, which a deployment writes until upgrade:finalize.");
   }
 
   private static String formatData(TableStep table) {

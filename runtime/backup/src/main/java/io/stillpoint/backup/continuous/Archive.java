@@ -269,6 +269,20 @@ record Archive(
     return index;
   }
 
+  /** Lists the log's files from the start of a cycle to a time of the log, exclusive. */
+  List<ArchiveFile> logFiles(ReadableStore store, int firstCycle, long end) {
+    List<ArchiveFile> files = new ArrayList<>();
+    // While a backlog is archived, records can land in any later cycle.
+    for (Cycle cycle : cycles.subList(firstCycle, cycles.size())) {
+      List<ArchiveFile> log = cycle.log().files(store, dataFolder());
+      log.stream().filter(file -> file.time() < end).forEach(files::add);
+      if (log.stream().anyMatch(file -> file.time() >= end)) {
+        break;
+      }
+    }
+    return files;
+  }
+
   void publish(BackupStore store) {
     store.put(folder() + MANIFEST, CODEC.encode(this));
   }

@@ -339,8 +339,7 @@ public final class ContinuousBackups implements AutoCloseable {
 
   /** Opens the items that a {@link RecoveryWindow#source} names. Blocks. */
   public ItemSource open(ReadableStore store, String argument) {
-    ArchiveTime source = ArchiveTime.CODEC.decode(Bytes.utf8(argument));
-    return new PointInTimeSource(store, source.folder(), source.time());
+    return PointInTimeSource.of(store, ArchiveTime.CODEC.decode(Bytes.utf8(argument)));
   }
 
   /** Returns the state of each table with point-in-time recovery. Does not block. */

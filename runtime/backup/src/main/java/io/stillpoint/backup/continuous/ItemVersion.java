@@ -2,12 +2,15 @@ package io.stillpoint.backup.continuous;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.backup.files.FileInput;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.HeapLimit;
 import io.stillpoint.engine.changelog.LogRecord;
 import io.stillpoint.format.entry.ChangeRecord;
 import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.model.ImportFormat;
@@ -21,7 +24,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one item from a given time on.
@@ -30,8 +35,9 @@ import java.util.zip.GZIPOutputStream;
  * @param digest {@link KeyCodec#digest} of the item's key
  * @param json the item in canonical JSON, or empty if it was deleted
  * @param deletedKey the key attributes of a deleted item in canonical JSON; otherwise empty
+ * @param batch null in a base copy, and if the change record did not name the batch's tables
  */
-record ItemVersion(long time, Bytes digest, Bytes json, Bytes deletedKey) {
+record ItemVersion(long time, Bytes digest, Bytes json, Bytes deletedKey, @Nullable Batch batch) {
   /** A file ends with the page that reaches this uncompressed size. */
   static final int FILE_BYTES = 2 << 20;
 
@@ -44,20 +50,71 @@ record ItemVersion(long time, Bytes digest, Bytes json, Bytes deletedKey) {
   /** The heap that a version takes besides its content. */
   private static final int OBJECT_BYTES = 150;
 
+  /** The same for each ID in its batch. */
+  private static final int ID_OBJECT_BYTES = 40;
+
+  /** Precedes a batch, where 0.1.0 expects the length of the item and so refuses the file. */
+  private static final int BATCH_MARK = -1;
+
+  /** The length of a write ID or a table ID. */
+  private static final int ID_LENGTH = 2 * Long.BYTES;
+
+  /**
+   * The batch that has made a version.
+   *
+   * @param otherTables the other tables whose archives get versions of it
+   */
+  record Batch(WriteId id, List<TableId> otherTables) {
+    private int length() {
+      return Integer.BYTES + 1 + (1 + otherTables.size()) * ID_LENGTH;
+    }
+
+    private void write(DataOutputStream out) throws IOException {
+      out.writeInt(BATCH_MARK);
+      out.writeLong(id.high());
+      out.writeLong(id.low());
+      out.writeByte(otherTables.size());
+      for (TableId table : otherTables) {
+        out.writeLong(table.value().getMostSignificantBits());
+        out.writeLong(table.value().getLeastSignificantBits());
+      }
+    }
+
+    /** Reads what follows the mark. */
+    private static Batch read(DataInputStream in) throws IOException {
+      WriteId id = new WriteId(in.readLong(), in.readLong());
+      List<TableId> tables = new ArrayList<>();
+      for (int left = in.readUnsignedByte(); left > 0; left--) {
+        tables.add(new TableId(new UUID(in.readLong(), in.readLong())));
+      }
+      return new Batch(id, List.copyOf(tables));
+    }
+  }
+
   /** Returns the version of an item in a base copy. */
   static ItemVersion of(Entry item) {
     return new ItemVersion(
-        0, KeyCodec.digest(item.key()), ItemEntry.jsonBytes(item.value()), Bytes.EMPTY);
+        0, KeyCodec.digest(item.key()), ItemEntry.jsonBytes(item.value()), Bytes.EMPTY, null);
   }
 
   /** Returns the version that a change has made. */
   static ItemVersion of(LogRecord record) {
     ChangeRecord change = record.change();
+    List<TableId> otherTables = change.otherTables();
     return new ItemVersion(
         record.time(),
         change.digest(),
         change.newImage(),
-        change.isRemoval() ? change.keys() : Bytes.EMPTY);
+        change.isRemoval() ? change.keys() : Bytes.EMPTY,
+        otherTables == null ? null : new Batch(change.batch(), otherTables));
+  }
+
+  /**
+   * Returns the time that the writer has given its batch, which is the same in all tables and never
+   * after {@link #time}. Returns that time if the batch is unknown.
+   */
+  long timestamp() {
+    return batch == null ? time : WriteTimes.timeOf(batch.id());
   }
 
   /** Returns whether a file with some versions takes more. */
@@ -67,7 +124,8 @@ record ItemVersion(long time, Bytes digest, Bytes json, Bytes deletedKey) {
 
   /** Returns the uncompressed length in bytes. */
   int length() {
-    return Long.BYTES + DIGEST_LENGTH + 2 * Integer.BYTES + json.length() + deletedKey.length();
+    int content = json.length() + deletedKey.length() + (batch == null ? 0 : batch.length());
+    return Long.BYTES + DIGEST_LENGTH + 2 * Integer.BYTES + content;
   }
 
   static Bytes compress(List<ItemVersion> versions) {
@@ -78,6 +136,9 @@ record ItemVersion(long time, Bytes digest, Bytes json, Bytes deletedKey) {
       for (ItemVersion version : versions) {
         out.writeLong(version.time());
         out.write(version.digest().array());
+        if (version.batch() != null) {
+          version.batch().write(out);
+        }
         out.writeInt(version.json().length());
         out.write(version.json().array());
         out.writeInt(version.deletedKey().length());
@@ -104,13 +165,9 @@ record ItemVersion(long time, Bytes digest, Bytes json, Bytes deletedKey) {
                     key, new ByteArrayInputStream(file.array()), ImportFormat.Compression.GZIP),
                 BUFFER_BYTES))) {
       while (versions.size() < count) {
-        ItemVersion version =
-            new ItemVersion(
-                in.readLong(),
-                Bytes.wrap(in.readNBytes(DIGEST_LENGTH)),
-                readJson(in),
-                readJson(in));
-        limit.charge(OBJECT_BYTES + version.length());
+        ItemVersion version = read(in);
+        int ids = version.batch() == null ? 0 : 1 + version.batch().otherTables().size();
+        limit.charge(OBJECT_BYTES + ids * ID_OBJECT_BYTES + version.length());
         versions.add(version);
       }
     } catch (IOException e) {
@@ -120,8 +177,16 @@ record ItemVersion(long time, Bytes digest, Bytes json, Bytes deletedKey) {
     return versions;
   }
 
-  private static Bytes readJson(DataInputStream in) throws IOException {
-    int length = in.readInt();
+  private static ItemVersion read(DataInputStream in) throws IOException {
+    long time = in.readLong();
+    Bytes digest = Bytes.wrap(in.readNBytes(DIGEST_LENGTH));
+    int markOrLength = in.readInt();
+    Batch batch = markOrLength == BATCH_MARK ? Batch.read(in) : null;
+    Bytes json = readJson(in, batch == null ? markOrLength : in.readInt());
+    return new ItemVersion(time, digest, json, readJson(in, in.readInt()), batch);
+  }
+
+  private static Bytes readJson(DataInputStream in, int length) throws IOException {
     if (length < 0 || length > MAX_JSON_BYTES) {
       throw new IOException("an item is too long");
     }

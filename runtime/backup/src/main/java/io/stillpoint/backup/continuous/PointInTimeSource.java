@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * Supplies each item of a table as of one time, from the archive alone. Each file of the base and
@@ -21,7 +23,7 @@ import java.util.List;
  */
 final class PointInTimeSource implements ItemSource {
   private final ReadableStore store;
-  private final long end;
+  private final Predicate<ItemVersion> included;
   private final List<ArchiveFile> files;
 
   /** The index of each file's first version, followed by the number of all versions. */
@@ -31,15 +33,30 @@ final class PointInTimeSource implements ItemSource {
   private int indexedFiles;
 
   /** Lists the files that the time needs, without reading them. */
-  PointInTimeSource(ReadableStore store, String folder, Instant time) {
-    this(store, filesFor(store, folder, time), WriteTimes.of(time));
+  static PointInTimeSource of(ReadableStore store, ArchiveTime point) {
+    Instant time = point.time();
+    Archive archive =
+        Archive.load(store, point.folder())
+            .filter(found -> found.cycleAt(time) >= 0 && !time.isAfter(found.latest()))
+            .orElseThrow(
+                () ->
+                    new BackupException(
+                        "The archive " + point.folder() + " no longer covers " + time + "."));
+    long stampedBefore = WriteTimes.of(time);
+    long end = WriteTimes.of(Objects.requireNonNullElse(point.horizon(), time));
+    int cycle = archive.cycleAt(time);
+    List<ArchiveFile> files =
+        new ArrayList<>(archive.cycles().get(cycle).base().files(store, archive.dataFolder()));
+    files.addAll(archive.logFiles(store, cycle, end));
+    return new PointInTimeSource(
+        store, files, version -> version.time() < end && version.timestamp() < stampedBefore);
   }
 
-  /** Supplies the last version of each item in some files, of those before a time of the log. */
-  PointInTimeSource(ReadableStore store, List<ArchiveFile> files, long end) {
+  /** Supplies the last version of each item in some files, of those that are included. */
+  PointInTimeSource(ReadableStore store, List<ArchiveFile> files, Predicate<ItemVersion> included) {
     this.store = store;
     this.files = files;
-    this.end = end;
+    this.included = included;
     HeapLimit limit = HeapLimit.forContent(files.isEmpty() ? "" : files.get(0).folder());
     for (ArchiveFile file : files) {
       // LatestVersions takes two bits for each version that a file's name declares.
@@ -47,29 +64,6 @@ final class PointInTimeSource implements ItemSource {
       offsets.add(Math.addExact(offsets.get(offsets.size() - 1), file.count()));
     }
     versions = new LatestVersions(offsets.get(files.size()));
-  }
-
-  private static List<ArchiveFile> filesFor(ReadableStore store, String folder, Instant time) {
-    long end = WriteTimes.of(time);
-    Archive archive =
-        Archive.load(store, folder)
-            .filter(found -> found.cycleAt(time) >= 0 && !time.isAfter(found.latest()))
-            .orElseThrow(
-                () ->
-                    new BackupException(
-                        "The archive " + folder + " no longer covers " + time + "."));
-    int first = archive.cycleAt(time);
-    List<ArchiveFile> files =
-        new ArrayList<>(archive.cycles().get(first).base().files(store, archive.dataFolder()));
-    // While a backlog is archived, records can land in any later cycle.
-    for (Cycle cycle : archive.cycles().subList(first, archive.cycles().size())) {
-      List<ArchiveFile> log = cycle.log().files(store, archive.dataFolder());
-      log.stream().filter(file -> file.time() < end).forEach(files::add);
-      if (log.stream().anyMatch(file -> file.time() >= end)) {
-        break;
-      }
-    }
-    return files;
   }
 
   /** Verifies every file and determines which versions were current. */
@@ -93,7 +87,7 @@ final class PointInTimeSource implements ItemSource {
   private void index(int part) throws IOException {
     int index = offsets.get(part);
     for (ItemVersion version : files.get(part).read(store)) {
-      if (version.time() < end) {
+      if (included.test(version)) {
         versions.add(index, version);
       }
       index++;

@@ -1,6 +1,7 @@
 package io.stillpoint.backup.continuous;
 
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -25,14 +26,39 @@ public record RecoveryWindow(
         archive.archivedUntil());
   }
 
+  /** Returns the window of all that an archive still has, even beyond its recovery period. */
+  public static RecoveryWindow wholeOf(RestoreSource source) {
+    Archive archive = (Archive) source;
+    return new RecoveryWindow(
+        archive.folder(),
+        archive.table(),
+        archive.cycles().get(0).ready(),
+        archive.latest(),
+        archive.archivedUntil());
+  }
+
+  /** Returns whether the table was deleted, so that the latest time has all of its writes. */
+  public boolean isFinal() {
+    return table.status() == TableStatus.DELETING;
+  }
+
   public boolean contains(Instant time) {
     return !time.isBefore(earliest) && !time.isAfter(latest);
   }
 
   /** Returns the SOURCE parameter of a job that reads the table as of a time in this window. */
   public String source(Instant time) {
-    // Only up to this time can no record be added, so that a resumed job reads the same items.
-    Instant stable = Collections.min(List.of(time, archivedUntil));
-    return ArchiveTime.CODEC.encode(new ArchiveTime(stable, folder)).utf8();
+    return ArchiveTime.CODEC.encode(new ArchiveTime(stable(time), folder, null)).utf8();
+  }
+
+  /** Like {@link #source(Instant)}, for the table's part of a cut. */
+  public String source(Cut cut) {
+    ArchiveTime point = new ArchiveTime(stable(cut.time()), folder, stable(cut.horizon()));
+    return ArchiveTime.CODEC.encode(point).utf8();
+  }
+
+  /** Limits a time to where no record can be added, so that a resumed job reads the same items. */
+  Instant stable(Instant time) {
+    return Collections.min(List.of(time, archivedUntil));
   }
 }

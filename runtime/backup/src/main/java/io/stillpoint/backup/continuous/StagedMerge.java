@@ -56,7 +56,7 @@ final class StagedMerge implements AutoCloseable {
     bytes = earlier.info().bytes();
     List<ArchiveFile> files = new ArrayList<>(from.staged().base().files(store, folder));
     files.addAll(from.staged().log().files(store, folder));
-    source = new PointInTimeSource(store, files, Long.MAX_VALUE);
+    source = new PointInTimeSource(store, files, version -> true);
   }
 
   CopyState.Merge checkpoint() {

@@ -140,7 +140,13 @@ public final class TableArchives {
     return selected;
   }
 
-  private static void requireTrustworthy(Archive archive, Instant time) {
+  /**
+   * Checks that the clocks were right at a time of a source, which must be an archive.
+   *
+   * @throws BackupException if a restore to that time may lack earlier writes
+   */
+  public static void requireTrustworthy(RestoreSource source, Instant time) {
+    Archive archive = (Archive) source;
     ClockFaults.Period fault = archive.clockFaults().at(time).orElse(null);
     if (fault != null) {
       throw new BackupException(

@@ -127,6 +127,12 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
   }
 
   @Override
+  public Group restoreGroup(GroupRequest request) {
+    return AdminErrors.translate(
+        "job:list", () -> new GroupRestore(service, operations, tables, host, request).start());
+  }
+
+  @Override
   public Plan plan(Request request, List<Declaration> pending) {
     return AdminErrors.translate(STATUS_COMMAND, () -> run(request, pending, Mode.DRY_RUN));
   }
@@ -144,9 +150,12 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
         declarations.read(selector.state(), selector.deletedAccess(), request.masterKey());
     var context =
         new TableRecovery.Context(service, operations, tables, selector, request, pending);
+    List<TableRecovery> recoveries =
+        selector.choices().stream().map(choice -> new TableRecovery(context, choice)).toList();
+    RecoveryCut cut = new RecoveryCut(service, request, recoveries);
     List<TableStep> tableSteps = new ArrayList<>();
-    for (SourceSelector.Choice choice : selector.choices()) {
-      tableSteps.add(new TableRecovery(context, choice).run(mode));
+    for (TableRecovery recovery : recoveries) {
+      tableSteps.add(recovery.run(cut.partOf(recovery.name()), mode));
     }
     if (mode == Mode.APPLY) {
       // Keys come last, or a client might find its table missing and create it.
@@ -155,6 +164,7 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
     return new Plan(
         selector.state().map(SavedState::deployment).orElse(null),
         selector.state().map(SavedState::time).orElse(null),
+        cut.summary().orElse(null),
         tableSteps,
         keySteps,
         declared);

@@ -1,6 +1,7 @@
 package io.stillpoint.backup.recovery;
 
 import io.stillpoint.backup.continuous.SourceFolder;
+import io.stillpoint.engine.request.Caller;
 import java.util.Comparator;
 
 /** A table name within an account. Several tables may have had it, one after another. */
@@ -12,6 +13,11 @@ record TableName(String account, String name) implements Comparable<TableName> {
   static TableName ofFolder(String folder) {
     SourceFolder parts = SourceFolder.parse(folder);
     return new TableName(parts.account(), parts.table());
+  }
+
+  /** Returns the name as an operator gives it, which has no account if that is the default one. */
+  String display() {
+    return account.equals(Caller.DEFAULT_ACCOUNT) ? name : account + "/" + name;
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.stillpoint.backup.admin.DisasterRecovery.SourceKind;
 import io.stillpoint.backup.admin.DisasterRecovery.TableStep;
 import io.stillpoint.backup.continuous.RecoveryWindow;
 import io.stillpoint.backup.continuous.RestoreSource;
+import io.stillpoint.backup.continuous.TableArchives;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.request.BackupAdmin;
 import io.stillpoint.backup.request.BackupOperations;
@@ -35,12 +36,14 @@ import io.stillpoint.server.config.ServerKeys;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Plans or starts the restore of one table in a disaster recovery. A failure blocks only that
- * table. Use it for one call, which blocks.
+ * table. Use it for one run. The constructor and the run block.
  */
 final class TableRecovery {
   /**
@@ -62,27 +65,61 @@ final class TableRecovery {
 
   // The details of the TableStep. Each is set once it is known, so that a blocked step shows it.
   private @Nullable Instant time;
+  private @Nullable Long leftOutMillis;
   private String instance = "";
   private List<String> settings = List.of();
   private String pausedTtl = "";
   private String jobId = "";
 
+  /** The archive with which the table can take part in a cut. */
+  private Optional<RecoveryWindow> archive = Optional.empty();
+
+  /** What the table needs if it is restored to its own latest state. */
+  private final TableStep alone;
+
   TableRecovery(Context context, SourceSelector.Choice choice) {
     this.context = context;
     this.choice = choice;
     selector = context.selector();
+    alone = blockedOnFailure(this::examine);
+  }
+
+  TableName name() {
+    return choice.table();
+  }
+
+  /** Returns the archive, even if the table is blocked, so that it can join the same cut later. */
+  Optional<RecoveryWindow> archive() {
+    return archive;
+  }
+
+  /** Returns the time of the data that an earlier run has restored, or is restoring. */
+  Optional<Instant> restoredTime() {
+    boolean started = alone.action() == Action.RESTORING || alone.action() == Action.RESTORED;
+    return Optional.ofNullable(started ? alone.time() : null);
   }
 
   /** Returns what remains to do, after starting the restore if the mode allows it. */
-  TableStep run(Mode mode) {
+  TableStep run(RecoveryCut.Part part, Mode mode) {
+    if (alone.action() == Action.RESTORE) {
+      return blockedOnFailure(() -> restore(Objects.requireNonNull(choice.source()), part, mode));
+    }
+    if (part instanceof RecoveryCut.Part.Shared shared
+        && restoredTime().equals(Optional.of(shared.time()))) {
+      leftOutMillis = shared.leftOut().toMillis();
+    }
+    return step(alone.action(), alone.note().stream().toList());
+  }
+
+  private TableStep blockedOnFailure(Supplier<TableStep> decision) {
     try {
-      return decide(mode);
+      return decision.get();
     } catch (StorageException | ServiceException | BackupException e) {
       return step(Action.BLOCKED, Throwables.message(e));
     }
   }
 
-  private TableStep decide(Mode mode) {
+  private TableStep examine() {
     TableInfo existing = findExisting();
     SavedState.Table saved = choice.saved();
     boolean ownStore = context.request().from() == null;
@@ -109,13 +146,16 @@ final class TableRecovery {
             .map(TableAttribute::label)
             .toList();
     pausedTtl = ttlAttribute(definition).orElse("");
+    if (kindOf(source) == SourceKind.ARCHIVE && ChangeLogSettings.of(definition).hasRecovery()) {
+      archive = Optional.of(RecoveryWindow.wholeOf(source));
+    }
     if (existing != null) {
       return describeExisting(existing, source);
     }
     if (choice.problem().isPresent()) {
       return step(Action.BLOCKED, choice.problem().get());
     }
-    return restore(source, definition, mode);
+    return step(Action.RESTORE, List.of());
   }
 
   /** A table can be lost again before its TTL has been resumed. */
@@ -208,18 +248,33 @@ final class TableRecovery {
     return step(Action.RESTORING, List.of());
   }
 
-  private TableStep restore(RestoreSource source, TableDefinition definition, Mode mode) {
-    time = source.time();
+  private TableStep restore(RestoreSource source, RecoveryCut.Part part, Mode mode) {
+    if (part instanceof RecoveryCut.Part.Undecided undecided) {
+      return step(Action.BLOCKED, undecided.choices());
+    }
+    TableDefinition definition = selector.latestDefinition(source, choice.saved());
     List<String> notes = caveats(source, definition);
+    Instant dataTime = source.time();
+    if (part instanceof RecoveryCut.Part.Shared shared) {
+      dataTime = shared.time();
+      leftOutMillis = shared.leftOut().toMillis();
+      if (context.request().timing().time() != null
+          && !context.request().sources().contains(source.id())) {
+        TableArchives.requireTrustworthy(source, dataTime);
+      }
+    }
+    time = dataTime;
     instance = place(notes);
     // A dry run also plans the table, so that it reports an invalid definition.
-    TableDefinition table = planTable(source, definition);
+    TableDefinition table = planTable(source, definition, dataTime);
     if (mode == Mode.DRY_RUN) {
       return step(Action.RESTORE, notes);
     }
     BackupJob job =
         withSource(
-                context.service().newLoad(TablePath.DISASTER_RECOVERY, definition, table), source)
+                context.service().newLoad(TablePath.DISASTER_RECOVERY, definition, table),
+                source,
+                part)
             .from(context.request().from());
     jobId = context.operations().startRestore(job, instance).id();
     return step(Action.RESTORING, notes);
@@ -282,12 +337,13 @@ final class TableRecovery {
   }
 
   /** Returns the definition of the new table, which records where it comes from. */
-  private TableDefinition planTable(RestoreSource source, TableDefinition definition) {
+  private TableDefinition planTable(
+      RestoreSource source, TableDefinition definition, Instant dataTime) {
     RestoreSummary summary =
         new RestoreSummary(
             source instanceof RestoreSource.Backup backup ? backup.info().arn() : "",
             new JsonFields(context.tables().describe(definition)).text("TableArn"),
-            source.time());
+            dataTime);
     return context
         .operations()
         .deriveRestored(definition, BackupAdmin.target(choice.table().name()), summary)
@@ -295,12 +351,16 @@ final class TableRecovery {
         .with(RestoreSummary.PAUSED_TTL, ttlAttribute(definition).orElse(null));
   }
 
-  private static BackupJob withSource(BackupJob job, RestoreSource source) {
+  private static BackupJob withSource(BackupJob job, RestoreSource source, RecoveryCut.Part part) {
     if (source instanceof RestoreSource.Backup) {
       return job.with(BackupJob.Parameter.FOLDER, source.folder());
     }
-    Instant end = source.time();
-    return job.with(BackupJob.Parameter.SOURCE, RecoveryWindow.endOf(source).source(end));
+    RecoveryWindow window = RecoveryWindow.wholeOf(source);
+    return job.with(
+        BackupJob.Parameter.SOURCE,
+        part instanceof RecoveryCut.Part.Shared shared
+            ? window.source(shared.cut())
+            : window.source(window.latest()));
   }
 
   private TableStep step(Action action, String note) {
@@ -316,6 +376,7 @@ final class TableRecovery {
         source == null ? "" : source.folder(),
         kindOf(source),
         time,
+        leftOutMillis,
         instance,
         settings,
         pausedTtl,

@@ -214,10 +214,19 @@ public final class BackupOperations {
             ? continuous.forRestore(request, archive, context)
             : continuous.forRestore(request, archive, context.account(), from);
     Instant time = Objects.requireNonNullElse(request.time(), window.latest());
-    String arn = new JsonFields(tables.describe(window.table())).text("TableArn");
-    BackupJob job =
-        planRestore(window.table(), request.target(), new RestoreSummary("", arn, time));
+    BackupJob job = planRestore(window, request.target(), time);
     return startRestore(job.with(Parameter.SOURCE, window.source(time)).from(from), instance);
+  }
+
+  /** Returns the archive of the configured store from which a request restores its table. */
+  public RecoveryWindow findArchive(RestoreTableToPointInTime request, CallContext context) {
+    return continuous.forRestore(request, null, context);
+  }
+
+  /** Returns a job for {@link #startRestore}. The caller adds its SOURCE. */
+  public BackupJob planRestore(RecoveryWindow window, RestoreTarget target, Instant time) {
+    String arn = new JsonFields(tables.describe(window.table())).text("TableArn");
+    return planRestore(window.table(), target, new RestoreSummary("", arn, time));
   }
 
   private Call restoreTable(Caller caller, Json.Obj json) {

@@ -69,7 +69,11 @@ class ArchiveGoldenTest {
   @Test
   void pointInTime() {
     assertSameBytes(
-        "archive-time.json", new ArchiveTime(day(2), ARCHIVE.folder()), ArchiveTime.CODEC);
+        "archive-time.json", new ArchiveTime(day(2), ARCHIVE.folder(), null), ArchiveTime.CODEC);
+    assertSameBytes(
+        "archive-time.cut.json",
+        new ArchiveTime(day(2), ARCHIVE.folder(), day(3)),
+        ArchiveTime.CODEC);
   }
 
   @Test
@@ -108,8 +112,12 @@ class ArchiveGoldenTest {
     assertEquals(
         List.of(
             new ItemVersion(
-                1, digest, Bytes.utf8("{\"k\":{\"N\":\"7\"},\"v\":{\"S\":\"x\"}}"), Bytes.EMPTY),
-            new ItemVersion(2, digest, Bytes.EMPTY, Bytes.utf8("{\"k\":{\"N\":\"7\"}}"))),
+                1,
+                digest,
+                Bytes.utf8("{\"k\":{\"N\":\"7\"},\"v\":{\"S\":\"x\"}}"),
+                Bytes.EMPTY,
+                null),
+            new ItemVersion(2, digest, Bytes.EMPTY, Bytes.utf8("{\"k\":{\"N\":\"7\"}}"), null)),
         ItemVersion.decompress("archive-file.gz", Golden.read("archive-file.gz"), 2));
   }
 }

@@ -131,7 +131,9 @@ class ArchiverTest {
           new TableAccess(
               backends, tables, deployment.get(WriteNotices.class), ForkJoinPool.commonPool()),
           new WriteCommitter(
-              ForkJoinPool.commonPool(), ItemEvaluator.on(ForkJoinPool.commonPool())));
+              ForkJoinPool.commonPool(),
+              ItemEvaluator.on(ForkJoinPool.commonPool()),
+              backends::dataFormat));
   private final Map<Integer, Map<String, AttributeValue>> items = new HashMap<>();
 
   private final TableWatcher watcher = deployment.get(TableWatcher.class);
@@ -722,7 +724,7 @@ class ArchiverTest {
         versions.add(
             i,
             new ItemVersion(
-                0, digests.get(i % 1_000), Bytes.utf8(i % 3 == 0 ? "" : "{}"), Bytes.EMPTY));
+                0, digests.get(i % 1_000), Bytes.utf8(i % 3 == 0 ? "" : "{}"), Bytes.EMPTY, null));
       }
       assertEquals(
           List.of(true, true, false),
@@ -786,7 +788,8 @@ class ArchiverTest {
 
   private ItemSource prepare(Point point, Instant time) {
     ItemSource source =
-        new PointInTimeSource(TestStores.unchecked(stores), point.archive().folder(), time);
+        PointInTimeSource.of(
+            TestStores.unchecked(stores), new ArchiveTime(time, point.archive().folder(), null));
     assertTrue(source.prepare(Deadline.after(Duration.ofMinutes(1))));
     return source;
   }

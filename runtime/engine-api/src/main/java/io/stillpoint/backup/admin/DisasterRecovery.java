@@ -51,7 +51,23 @@ public interface DisasterRecovery {
       @Nullable Path masterKey,
       boolean unlisted,
       Set<String> sources,
-      @Nullable SourceStore from) {
+      @Nullable SourceStore from,
+      Timing timing) {
+    /** Creates a request for the latest cut. */
+    public Request(
+        @Nullable String deployment,
+        @Nullable String instance,
+        @Nullable Path masterKey,
+        boolean unlisted,
+        Set<String> sources,
+        @Nullable SourceStore from) {
+      this(deployment, instance, masterKey, unlisted, sources, from, new Timing(null, Set.of()));
+    }
+
+    public Request with(Timing other) {
+      return new Request(deployment, instance, masterKey, unlisted, sources, from, other);
+    }
+
     /** Creates a request that reads the configured store. */
     public Request(
         @Nullable String deployment,
@@ -71,6 +87,25 @@ public interface DisasterRecovery {
       this(deployment, instance, masterKey, unlisted, Set.of());
     }
   }
+
+  /**
+   * Chooses the instant of the tables that have archives (BKP-15).
+   *
+   * @param time the latest time of their cut; null for the latest possible one, unless that leaves
+   *     out over a minute of a table
+   * @param separately the tables that return to their own latest state instead, as TABLE or
+   *     ACCOUNT/TABLE, or {@link #ALL}
+   */
+  record Timing(@Nullable Instant time, Set<String> separately) {
+    public static final String ALL = "all";
+  }
+
+  /**
+   * The instant to which several tables are restored.
+   *
+   * @param exact whether it splits no transaction, which files of 0.1.0 cannot ensure
+   */
+  record CutSummary(Instant time, boolean exact) {}
 
   /** What recovery does with a table or key. BLOCKED makes it incomplete; SKIP does not. */
   enum Action {
@@ -93,6 +128,7 @@ public interface DisasterRecovery {
    *
    * @param source the folder of the backup or archive
    * @param time the time of the data, or null
+   * @param leftOutMillis how much later its archive ends; null unless the data is of the plan's cut
    * @param settings the names of the settings that a DynamoDB restore would leave out
    * @param pausedTtl the TTL attribute, while TTL awaits {@link #resumeTtl}
    * @param job the ID for {@link Jobs}, while RESTORING
@@ -104,6 +140,7 @@ public interface DisasterRecovery {
       String source,
       SourceKind sourceKind,
       @Nullable Instant time,
+      @Nullable Long leftOutMillis,
       String instance,
       List<String> settings,
       String pausedTtl,
@@ -113,10 +150,15 @@ public interface DisasterRecovery {
   /** The plan for one access key. */
   record KeyStep(String name, Action action, Optional<String> note) {}
 
-  /** What remains to do. The deployment and its last save are null if the store has no state. */
+  /**
+   * What remains to do. The deployment and its last save are null if the store has no state.
+   *
+   * @param cut null if no table takes part in one
+   */
   record Plan(
       @Nullable String deployment,
       @Nullable Instant saved,
+      @Nullable CutSummary cut,
       List<TableStep> tables,
       List<KeyStep> keys,
       Declared declared) {}
@@ -135,6 +177,30 @@ public interface DisasterRecovery {
       Map<String, String> triggers,
       Map<String, AccessDefinition> access,
       Optional<String> problem) {}
+
+  /**
+   * Asks for copies of several tables as of one cut (BKP-15).
+   *
+   * @param tables empty for all of the account's tables that have an archive of the time
+   * @param time the latest time of the cut; null for the latest possible one
+   * @param suffix follows each table's name in that of its copy
+   * @param instance null for the configured placement
+   */
+  record GroupRequest(
+      String account,
+      List<String> tables,
+      @Nullable Instant time,
+      String suffix,
+      @Nullable String instance) {}
+
+  /**
+   * The restores that a {@link GroupRequest} has started or found.
+   *
+   * @param tables the names of the copies
+   * @param jobs the IDs for {@link Jobs} of those that are not complete
+   * @param omitted the existing tables that a request for all has left out
+   */
+  record Group(CutSummary cut, List<String> tables, List<String> jobs, List<String> omitted) {}
 
   /** Returns the archives of all accounts, including those of deleted tables. */
   default List<Archive> archives() {
@@ -176,6 +242,13 @@ public interface DisasterRecovery {
       String target,
       @Nullable String instance,
       @Nullable SourceStore from);
+
+  /**
+   * Starts a restore job for each table. If any table cannot be restored to the cut, or another
+   * table has the name of a copy, it starts none. Repeating the request with the time of the cut
+   * starts only those that are missing.
+   */
+  Group restoreGroup(GroupRequest request);
 
   /** Compares the store with this server, and changes nothing. */
   default Plan plan(Request request) {

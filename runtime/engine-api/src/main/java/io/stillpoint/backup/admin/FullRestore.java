@@ -1,6 +1,7 @@
 package io.stillpoint.backup.admin;
 
 import io.stillpoint.backup.admin.DisasterRecovery.Action;
+import io.stillpoint.backup.admin.DisasterRecovery.CutSummary;
 import io.stillpoint.backup.admin.DisasterRecovery.KeyStep;
 import io.stillpoint.backup.admin.DisasterRecovery.Plan;
 import io.stillpoint.backup.admin.DisasterRecovery.Request;
@@ -36,6 +37,7 @@ public final class FullRestore {
   public record Report(
       @Nullable String deployment,
       @Nullable Instant saved,
+      @Nullable CutSummary cut,
       List<TableStep> tables,
       List<KeyStep> keys,
       List<DeclarationRestore.Step> declarations,
@@ -86,6 +88,7 @@ public final class FullRestore {
     return new Report(
         current.deployment(),
         current.saved(),
+        current.cut(),
         current.tables(),
         current.keys(),
         declarations.steps(current, added),

@@ -2,10 +2,14 @@ package io.stillpoint.format.entry;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes one change to one item. The keys and images are canonical JSON, and an image is empty
@@ -17,6 +21,8 @@ import java.util.Optional;
  * @param digest {@link KeyCodec#digest} of the item's key
  * @param hash {@link EntryHeader#segmentHash} of the item's partition key, which selects the shard
  * @param size the DynamoDB size of the keys and of the images that the stream shows
+ * @param otherTables the other tables with point-in-time recovery that the batch has changed, or
+ *     null if the data format does not record them
  */
 public record ChangeRecord(
     Event event,
@@ -28,12 +34,17 @@ public record ChangeRecord(
     int size,
     Bytes keys,
     Bytes oldImage,
-    Bytes newImage) {
+    Bytes newImage,
+    @Nullable List<TableId> otherTables) {
   private static final byte FORMAT = 1;
 
   /** Has an {@link ImageDelta} from the new image in place of the old image. */
   private static final byte DELTA_FORMAT = 2;
 
+  /** Is added to either format if the record ends with its {@link #otherTables}. */
+  private static final byte WITH_TABLES = 2;
+
+  private static final int TABLE_ID_LENGTH = 2 * Long.BYTES;
   private static final Bytes DELETION_NOTES = Bytes.utf8("deleted/");
   private static final int DIGEST_OFFSET = 2 + WriteId.LENGTH + 2 * Long.BYTES;
   private static final int FIXED_LENGTH = DIGEST_OFFSET + 6 * Integer.BYTES;
@@ -63,14 +74,21 @@ public record ChangeRecord(
 
   /** Returns the length in bytes with both images in full. The encoding has at least half. */
   public int length() {
-    return FIXED_LENGTH + digest.length() + keys.length() + oldImage.length() + newImage.length();
+    int tables = otherTables == null ? 0 : 1 + otherTables.size() * TABLE_ID_LENGTH;
+    return FIXED_LENGTH
+        + digest.length()
+        + keys.length()
+        + oldImage.length()
+        + newImage.length()
+        + tables;
   }
 
   public Bytes encode() {
     Optional<Bytes> delta = ImageDelta.encode(oldImage.array(), newImage.array());
     Bytes storedOld = delta.orElse(oldImage);
     ByteBuffer out = ByteBuffer.allocate(length() - oldImage.length() + storedOld.length());
-    out.put(delta.isPresent() ? DELTA_FORMAT : FORMAT)
+    int format = delta.isPresent() ? DELTA_FORMAT : FORMAT;
+    out.put((byte) (otherTables == null ? format : format + WITH_TABLES))
         .put((byte) EVENTS_BY_CODE.indexOf(event))
         .putLong(batch.high())
         .putLong(batch.low());
@@ -80,6 +98,14 @@ public record ChangeRecord(
     writeBytes(out, keys);
     writeBytes(out, storedOld);
     writeBytes(out, newImage);
+    if (otherTables != null) {
+      // A transaction has at most 100 items.
+      out.put((byte) otherTables.size());
+      for (TableId table : otherTables) {
+        out.putLong(table.value().getMostSignificantBits());
+        out.putLong(table.value().getLeastSignificantBits());
+      }
+    }
     return Bytes.wrap(out.array());
   }
 
@@ -90,7 +116,7 @@ public record ChangeRecord(
    */
   public static ChangeRecord read(ByteBuffer in) {
     byte format = in.get();
-    if (format != FORMAT && format != DELTA_FORMAT) {
+    if (format < FORMAT || format > DELTA_FORMAT + WITH_TABLES) {
       throw new IllegalArgumentException("the change record has the unknown format " + format);
     }
     Event event = EVENTS_BY_CODE.get(in.get());
@@ -103,10 +129,28 @@ public record ChangeRecord(
     Bytes keys = readBytes(in);
     Bytes storedOld = readBytes(in);
     Bytes newImage = readBytes(in);
-    Bytes oldImage =
-        format == DELTA_FORMAT ? ImageDelta.decode(storedOld.array(), newImage.array()) : storedOld;
+    boolean isDelta = format == DELTA_FORMAT || format == DELTA_FORMAT + WITH_TABLES;
+    Bytes oldImage = isDelta ? ImageDelta.decode(storedOld.array(), newImage.array()) : storedOld;
     return new ChangeRecord(
-        event, batch, streamId, recoveryId, digest, hash, size, keys, oldImage, newImage);
+        event,
+        batch,
+        streamId,
+        recoveryId,
+        digest,
+        hash,
+        size,
+        keys,
+        oldImage,
+        newImage,
+        format > DELTA_FORMAT ? readTables(in) : null);
+  }
+
+  private static List<TableId> readTables(ByteBuffer in) {
+    List<TableId> tables = new ArrayList<>();
+    for (int left = in.get(); left > 0; left--) {
+      tables.add(new TableId(new UUID(in.getLong(), in.getLong())));
+    }
+    return tables;
   }
 
   /** Returns whether the lengths within a value add up to the length of one record. */
@@ -119,6 +163,9 @@ public record ChangeRecord(
         return false;
       }
       end += Integer.BYTES + Integer.toUnsignedLong(in.getInt((int) end)) + following;
+    }
+    if (value.at(0) > DELTA_FORMAT && end < value.length()) {
+      end += 1 + Byte.toUnsignedLong(in.get((int) end)) * TABLE_ID_LENGTH;
     }
     return end == value.length();
   }

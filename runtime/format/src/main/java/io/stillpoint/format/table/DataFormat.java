@@ -12,7 +12,10 @@ public enum DataFormat {
   ORIGINAL,
 
   /** Items, index entries and change logs have checksums. */
-  CHECKSUMS;
+  CHECKSUMS,
+
+  /** Change records and archives name each batch's tables, so that a restore can keep it whole. */
+  BATCH_TABLES;
 
   /** The format of a new deployment, and of one whose upgrade has been finalized. */
   public static final DataFormat LATEST = values()[values().length - 1];

@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +37,7 @@ class ChangeRecordTest {
       ChangeRecord record = record(mix(parts), mix(parts));
       Bytes encoded = record.encode();
       assertEquals(record, ChangeRecord.read(ByteBuffer.wrap(encoded.array())));
+      assertTrue(ChangeRecord.hasShape(encoded));
       assertTrue(encoded.length() <= record.length() && record.length() <= 2 * encoded.length());
     }
   }
@@ -59,7 +62,8 @@ class ChangeRecordTest {
     return HexFormat.of().formatHex(bytes);
   }
 
-  private static ChangeRecord record(String oldImage, String newImage) {
+  private ChangeRecord record(String oldImage, String newImage) {
+    List<TableId> others = Stream.generate(TableId::random).limit(random.nextInt(3)).toList();
     return new ChangeRecord(
         ChangeRecord.Event.MODIFY,
         WriteId.fresh(),
@@ -70,6 +74,7 @@ class ChangeRecordTest {
         4,
         Bytes.utf8("keys"),
         Bytes.utf8(oldImage),
-        Bytes.utf8(newImage));
+        Bytes.utf8(newImage),
+        random.nextBoolean() ? others : null);
   }
 }

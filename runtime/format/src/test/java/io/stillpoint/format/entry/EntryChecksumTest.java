@@ -65,7 +65,8 @@ class EntryChecksumTest {
             6,
             JSON,
             Bytes.EMPTY,
-            JSON);
+            JSON,
+            List.of(TableId.random()));
     return Stream.of(
         new Sample(Spaces.ITEMS, KEY, ITEM),
         new Sample(Spaces.FIRST_INDEX, KEY, INDEX_ENTRY),

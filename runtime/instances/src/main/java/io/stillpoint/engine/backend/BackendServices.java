@@ -8,6 +8,7 @@ import io.stillpoint.engine.backend.guard.CallCounters;
 import io.stillpoint.engine.backend.guard.ContractViolation;
 import io.stillpoint.engine.backend.guard.GuardedStorage;
 import io.stillpoint.engine.backend.settings.DataFormatSource;
+import io.stillpoint.format.table.DataFormat;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.coordination.EpochMark;
 import java.util.Collection;
@@ -80,6 +81,10 @@ public final class BackendServices implements AutoCloseable {
   public BackendServices(DataFormatSource format, boolean skipAdmission) {
     this.format = format;
     this.skipAdmission = skipAdmission;
+  }
+
+  DataFormat dataFormat() {
+    return format.current();
   }
 
   /**

@@ -14,6 +14,7 @@ import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.entry.OutboxKey;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.DataFormat;
 import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.model.StoredItem;
@@ -59,14 +60,32 @@ final class ChangeRecordContributor implements WriteContributor {
         changedByTable.computeIfAbsent(write.table().id(), table -> new ArrayList<>()).add(step);
       }
     }
-    changedByTable.values().forEach(changed -> addRecords(plan, changed));
+    boolean namesTables = plan.format().includes(DataFormat.BATCH_TABLES);
+    changedByTable.forEach(
+        (table, changed) ->
+            addRecords(plan, changed, namesTables ? otherArchived(table, changedByTable) : null));
   }
 
-  private static void addRecords(WritePlan plan, List<WritePlan.Step> changed) {
+  /** Returns the other tables whose archives get records of the batch. */
+  private static List<TableId> otherArchived(
+      TableId table, Map<TableId, List<WritePlan.Step>> changedByTable) {
+    List<TableId> others = new ArrayList<>();
+    for (List<WritePlan.Step> changed : changedByTable.values()) {
+      TableDefinition other = changed.get(0).result().table().definition();
+      if (!other.id().equals(table) && ChangeLogSettings.of(other).hasRecovery()) {
+        others.add(other.id());
+      }
+    }
+    return others;
+  }
+
+  private static void addRecords(
+      WritePlan plan, List<WritePlan.Step> changed, @Nullable List<TableId> otherTables) {
     long bytes = 0;
     for (int position = 0; position < changed.size(); position++) {
       WriteResult write = changed.get(position).result();
-      ChangeRecord record = record(write, changed.get(position).action(), plan.writeId());
+      ChangeRecord record =
+          record(write, changed.get(position).action(), plan.writeId(), otherTables);
       bytes += record.length();
       if (bytes > plan.maxRecordBytes()) {
         throw new LimitExceededException(
@@ -82,7 +101,8 @@ final class ChangeRecordContributor implements WriteContributor {
     }
   }
 
-  private static ChangeRecord record(WriteResult write, ItemAction action, WriteId batch) {
+  private static ChangeRecord record(
+      WriteResult write, ItemAction action, WriteId batch, @Nullable List<TableId> otherTables) {
     TableDefinition table = write.table().definition();
     ChangeLogSettings settings = ChangeLogSettings.of(table);
     Optional<StreamDefinition> stream = settings.enabledStream();
@@ -101,7 +121,8 @@ final class ChangeRecordContributor implements WriteContributor {
         size(keys) + size(shownOld) + size(shownNew),
         keys.json(),
         json(shownOld),
-        json(settings.needsNewImages() ? write.newImage() : shownNew));
+        json(settings.needsNewImages() ? write.newImage() : shownNew),
+        otherTables);
   }
 
   private static ChangeRecord.Event event(WriteResult write, ItemAction action) {

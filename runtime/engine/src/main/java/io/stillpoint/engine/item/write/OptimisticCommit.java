@@ -17,6 +17,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.engine.item.evaluation.ItemEvaluator;
+import io.stillpoint.format.table.DataFormat;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.EvaluationTimeoutException;
 import io.stillpoint.protocol.expression.Weighted;
@@ -55,6 +56,7 @@ final class OptimisticCommit {
   private final Executor workers;
   private final ItemEvaluator evaluator;
   private final MemoryBudget.Reservation memory;
+  private final DataFormat format;
   private final StorageEngine storage;
 
   /** The first write to each item. If that write is blind, the item is not read. */
@@ -88,7 +90,9 @@ final class OptimisticCommit {
       KeyQueues queues,
       Executor workers,
       ItemEvaluator evaluator,
-      MemoryBudget.Reservation memory) {
+      MemoryBudget.Reservation memory,
+      DataFormat format) {
+    this.format = format;
     this.evaluator = evaluator;
     this.memory = memory;
     this.combined = combined;
@@ -249,6 +253,7 @@ final class OptimisticCommit {
         stored,
         deletionNotes,
         combined.first().token,
+        format,
         maxBytes,
         this::charge,
         combined.deadline());

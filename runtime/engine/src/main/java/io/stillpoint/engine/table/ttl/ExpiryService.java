@@ -92,7 +92,9 @@ public final class ExpiryService implements AutoCloseable {
     this.tables = tables;
     this.monitor = monitor;
     access = new TableAccess(backends, tables, notices, workers);
-    writer = new ItemWriter(access, new WriteCommitter(workers, ItemEvaluator.on(workers)));
+    writer =
+        new ItemWriter(
+            access, new WriteCommitter(workers, ItemEvaluator.on(workers), backends::dataFormat));
     clockCheck = new ClockCheck(clock, servers);
     poller = watcher.newPoller("ttl", ExpiryService::expiresItems, Task::new);
     monitor.addSource(jobs);

@@ -338,7 +338,8 @@ class ChangeLogTest {
               1,
               model.keys(),
               Bytes.EMPTY,
-              Bytes.EMPTY);
+              Bytes.EMPTY,
+              null);
       backlog.add(new Entry(new OutboxKey(id, 0, 1).encode(), id, small.encode()));
     }
     load(Spaces.PENDING, backlog);

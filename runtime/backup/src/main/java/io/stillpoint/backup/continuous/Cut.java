@@ -1,0 +1,76 @@
+package io.stillpoint.backup.continuous;
+
+import io.stillpoint.backup.store.ReadableStore;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * A state of several tables that splits no transaction: that after the batches whose own timestamps
+ * precede one time. See docs/internals/change-log.md.
+ *
+ * @param time in whole milliseconds. The cut is valid only if it {@link #isServedBy} each archive
+ * @param horizon the time of the logs from which a record counts as missing, so that the cut stays
+ *     the same while the archives grow
+ * @param exact false if records near the cut do not name their batches, as in the files of 0.1.0.
+ *     Those are cut by the time of their log
+ */
+public record Cut(Instant time, Instant horizon, boolean exact) {
+  /** How much of a table a cut may leave out, unless an operator has chosen its time. */
+  public static final Duration MAX_LOSS = Duration.ofMinutes(1);
+
+  /** The most by which a batch's times in the logs of its tables are assumed to differ. */
+  static final Duration MAX_SPREAD = Duration.ofMinutes(1);
+
+  /**
+   * Finds the latest cut of some archives that is not after a time. Blocks while it reads the last
+   * minutes of their logs.
+   *
+   * @param archives at least one, each of another table
+   * @throws io.stillpoint.backup.store.BackupException if the store fails or a file is damaged
+   */
+  public static Cut find(ReadableStore store, List<RecoveryWindow> archives, Instant limit) {
+    Instant end = Collections.min(List.of(limit, commonEnd(archives)));
+    Cut cut = new Cut(end, end.plus(MAX_SPREAD), true);
+    if (archives.size() == 1 && !end.isBefore(archives.get(0).archivedUntil())) {
+      return cut;
+    }
+    while (true) {
+      Cut checked = new CutCheck(archives, cut).run(store);
+      if (checked.time().equals(cut.time()) || !archives.stream().allMatch(checked::isServedBy)) {
+        return checked;
+      }
+      cut = checked;
+    }
+  }
+
+  /** Returns the latest time for which every archive is complete. A final one is for all times. */
+  private static Instant commonEnd(List<RecoveryWindow> archives) {
+    return archives.stream()
+        .filter(archive -> !archive.isFinal())
+        .map(RecoveryWindow::latest)
+        .min(Instant::compareTo)
+        .orElse(Collections.max(archives.stream().map(RecoveryWindow::latest).toList()));
+  }
+
+  /** Returns whether an archive has a base copy that is old enough for this cut. */
+  public boolean isServedBy(RecoveryWindow archive) {
+    return !time.isBefore(archive.earliest());
+  }
+
+  /** Returns the time of a table's data in this cut, which is earlier if it had been deleted. */
+  public Instant timeOf(RecoveryWindow archive) {
+    return Collections.min(List.of(time, archive.latest()));
+  }
+
+  /**
+   * Returns whether this cut leaves out more of an archive than anybody who asks for the latest
+   * state would expect. While a wrong clock has a log in the future, its time stands nearly still,
+   * so that a moment there can hold any number of writes.
+   */
+  public boolean losesMuchOf(RecoveryWindow archive, Instant now) {
+    Instant kept = Collections.min(List.of(time, now));
+    return time.isBefore(archive.latest()) && kept.plus(MAX_LOSS).isBefore(archive.latest());
+  }
+}

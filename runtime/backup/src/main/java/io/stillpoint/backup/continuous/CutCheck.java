@@ -1,0 +1,143 @@
+package io.stillpoint.backup.continuous;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.ReadableStore;
+import io.stillpoint.format.entry.WriteTimes;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Reads the logs around a proposed cut, and moves the cut before every batch that it must not keep.
+ * Reads all tables backward in step, so that it remembers few batches at a time. Single-use.
+ */
+final class CutCheck {
+  /** A file of a table's log, whose versions count before {@code end}, a time of that log. */
+  private record LogFile(TableId table, ArchiveFile file, long end) {}
+
+  /** One of a table's items. */
+  private record Item(TableId table, Bytes digest) {}
+
+  /**
+   * A kept batch, with the last of its times in the logs, and the tables not yet seen to have it.
+   */
+  private record Incomplete(long time, Set<TableId> lacking) {}
+
+  private final List<RecoveryWindow> archives;
+  private final Set<TableId> tables;
+  private final Cut proposed;
+  private final long cut;
+
+  /** A batch that the logs have only before this time may have its other parts in unread files. */
+  private final long judgedFrom;
+
+  private final long readFrom;
+  private final Map<WriteId, Incomplete> incomplete = new HashMap<>();
+  private final Map<TableId, WriteId> lastBatches = new HashMap<>();
+
+  /** The earliest timestamp of the kept versions that the log has after the cut. */
+  private final Map<Item, Long> keptLate = new HashMap<>();
+
+  private long lowered;
+  private boolean exact = true;
+
+  CutCheck(List<RecoveryWindow> archives, Cut proposed) {
+    this.archives = archives;
+    this.proposed = proposed;
+    tables = archives.stream().map(archive -> archive.table().id()).collect(Collectors.toSet());
+    cut = WriteTimes.of(proposed.time());
+    judgedFrom = WriteTimes.of(proposed.time().minus(Cut.MAX_SPREAD));
+    readFrom = WriteTimes.of(proposed.time().minus(Cut.MAX_SPREAD.multipliedBy(2)));
+    lowered = cut;
+  }
+
+  /** Returns the proposed cut if it holds, or else an earlier one, which needs its own check. */
+  Cut run(ReadableStore store) {
+    List<LogFile> files = new ArrayList<>();
+    archives.forEach(archive -> files.addAll(listFiles(store, archive)));
+    files.sort(Comparator.comparingLong(log -> log.file().time()));
+    for (int i = files.size() - 1; i >= 0; i--) {
+      check(store, files.get(i));
+    }
+    incomplete.forEach(
+        (batch, state) -> {
+          if (state.time() >= judgedFrom) {
+            lowered = Math.min(lowered, WriteTimes.timeOf(batch));
+          }
+        });
+    return new Cut(
+        WriteTimes.toInstant(lowered).truncatedTo(ChronoUnit.MILLIS),
+        proposed.horizon(),
+        exact || tables.size() == 1);
+  }
+
+  private List<LogFile> listFiles(ReadableStore store, RecoveryWindow window) {
+    Archive archive =
+        Archive.load(store, window.folder())
+            .orElseThrow(() -> new BackupException("The archive " + window.folder() + " is gone."));
+    long end = WriteTimes.of(window.stable(proposed.horizon()));
+    int cycle = Math.max(0, archive.cycleAt(WriteTimes.toInstant(readFrom)));
+    List<ArchiveFile> files = archive.logFiles(store, cycle, end);
+    // No version in a file is later than the first one of the next file.
+    int first = 0;
+    while (first + 1 < files.size() && files.get(first + 1).time() < readFrom) {
+      first++;
+    }
+    return files.subList(first, files.size()).stream()
+        .map(file -> new LogFile(window.table().id(), file, end))
+        .toList();
+  }
+
+  private void check(ReadableStore store, LogFile log) {
+    List<ItemVersion> versions = log.file().read(store);
+    for (int i = versions.size() - 1; i >= 0; i--) {
+      ItemVersion version = versions.get(i);
+      if (version.time() < log.end() && version.time() >= readFrom) {
+        checkOrder(new Item(log.table(), version.digest()), version);
+        checkBatch(log.table(), version);
+      }
+    }
+  }
+
+  /**
+   * A version must not be kept without its predecessor. Their timestamps can be in the wrong order
+   * if a server with a slow clock creates an item again after its deletion note has gone.
+   */
+  private void checkOrder(Item item, ItemVersion version) {
+    if (version.timestamp() >= cut) {
+      lowered = Math.min(lowered, keptLate.getOrDefault(item, cut));
+    } else if (version.time() >= cut) {
+      keptLate.merge(item, version.timestamp(), Math::min);
+    }
+  }
+
+  private void checkBatch(TableId table, ItemVersion version) {
+    ItemVersion.Batch batch = version.batch();
+    if (batch == null) {
+      exact &= version.time() < judgedFrom;
+      return;
+    }
+    // A batch's versions are adjacent in a log, and only one of them must count.
+    boolean seen = batch.id().equals(lastBatches.put(table, batch.id()));
+    if (seen || version.timestamp() >= cut) {
+      return;
+    }
+    Incomplete earlier = incomplete.remove(batch.id());
+    Set<TableId> lacking = earlier == null ? new HashSet<>(batch.otherTables()) : earlier.lacking();
+    lacking.retainAll(tables);
+    lacking.remove(table);
+    if (!lacking.isEmpty()) {
+      long time = Math.max(version.time(), earlier == null ? 0 : earlier.time());
+      incomplete.put(batch.id(), new Incomplete(time, lacking));
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package io.stillpoint.backup.recovery;
+
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.BackupJob;
+import io.stillpoint.backup.BackupService;
+import io.stillpoint.backup.admin.DisasterRecovery.CutSummary;
+import io.stillpoint.backup.admin.DisasterRecovery.Group;
+import io.stillpoint.backup.admin.DisasterRecovery.GroupRequest;
+import io.stillpoint.backup.continuous.ContinuousBackups;
+import io.stillpoint.backup.continuous.Cut;
+import io.stillpoint.backup.continuous.RecoveryWindow;
+import io.stillpoint.backup.request.BackupAdmin;
+import io.stillpoint.backup.request.BackupOperations;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.catalog.CallContext;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.dynamodb.TableApi;
+import io.stillpoint.engine.feature.FeatureHost;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.format.table.RestoreSummary;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.protocol.model.RestoreTableToPointInTime;
+import io.stillpoint.protocol.model.TableRef;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Restores several tables to one {@link Cut} under new names, with an ordinary restore job for
+ * each. A copy that an earlier call has begun is recognized by its source and time. Blocks.
+ */
+record GroupRestore(
+    BackupService service,
+    BackupOperations operations,
+    TableApi tables,
+    FeatureHost host,
+    GroupRequest request) {
+
+  Group start() {
+    boolean all = request.tables().isEmpty();
+    Set<String> sources = new TreeSet<>(all ? archivedTables() : request.tables());
+    if (sources.isEmpty()) {
+      throw new AdminException("No table has an archive of that time. See archive:list.");
+    }
+    List<RecoveryWindow> archives = sources.stream().map(this::findArchive).toList();
+    Cut cut = findCut(archives);
+    List<String> jobs = new ArrayList<>();
+    List<BackupJob> missing = new ArrayList<>();
+    for (RecoveryWindow archive : archives) {
+      BackupJob job =
+          operations
+              .planRestore(archive, BackupAdmin.target(copyOf(archive.table().name())), cut.time())
+              .with(BackupJob.Parameter.SOURCE, archive.source(cut));
+      tables
+          .findIfPresent(TableRef.of(job.table().name()), newContext())
+          .ifPresentOrElse(
+              copy -> jobFilling(copy, job.table()).ifPresent(jobs::add), () -> missing.add(job));
+    }
+    missing.forEach(job -> jobs.add(operations.startRestore(job, request.instance()).id()));
+    List<String> copies = sources.stream().map(this::copyOf).toList();
+    List<String> omitted =
+        host.registrations().stream()
+            .filter(table -> all && table.account().equals(request.account()))
+            .map(TableRegistration::name)
+            .filter(name -> !sources.contains(name) && !copies.contains(name))
+            .sorted()
+            .toList();
+    return new Group(new CutSummary(cut.time(), cut.exact()), copies, jobs, omitted);
+  }
+
+  private String copyOf(String table) {
+    return table + request.suffix();
+  }
+
+  /**
+   * Returns the names of the tables that had point-in-time recovery at the requested time. Includes
+   * those whose archives are damaged or have yet to reach it, so that they fail the request.
+   */
+  private List<String> archivedTables() {
+    Set<TableId> growing =
+        service.continuous().status().stream()
+            .map(status -> status.table().id())
+            .collect(Collectors.toSet());
+    List<String> names = new ArrayList<>();
+    for (ContinuousBackups.Stored archive : service.continuous().list(service.store(null))) {
+      TableName table = TableName.ofFolder(archive.folder());
+      RecoveryWindow window = archive.window();
+      if (table.account().equals(request.account())
+          && (window == null || isOfTime(window, growing.contains(window.table().id())))) {
+        names.add(table.name());
+      }
+    }
+    return names;
+  }
+
+  private boolean isOfTime(RecoveryWindow window, boolean grows) {
+    Instant time = request.time();
+    return time == null ? grows : window.contains(time) || (grows && time.isAfter(window.latest()));
+  }
+
+  private RecoveryWindow findArchive(String table) {
+    return operations.findArchive(
+        new RestoreTableToPointInTime(
+            TableRef.of(table), request.time(), BackupAdmin.target(copyOf(table))),
+        newContext());
+  }
+
+  private Cut findCut(List<RecoveryWindow> archives) {
+    Instant limit = Objects.requireNonNullElse(request.time(), Instant.MAX);
+    Cut cut = Cut.find(service.store(null), archives, limit);
+    for (RecoveryWindow archive : archives) {
+      String table = archive.table().name();
+      if (!cut.isServedBy(archive)) {
+        throw new AdminException(
+            "The archive of '%s' begins after the cut at %s. Choose a later time, or leave it out."
+                .formatted(table, cut.time()));
+      } else if (request.time() == null && cut.losesMuchOf(archive, service.now())) {
+        throw new AdminException(
+            "The latest cut may leave out over a minute of '%s'. To accept that, give its time: %s."
+                .formatted(table, cut.time()));
+      }
+    }
+    return cut;
+  }
+
+  /**
+   * Returns the job that fills an existing copy, or empty if the copy is complete.
+   *
+   * @throws AdminException if the table is not the planned copy
+   */
+  private Optional<String> jobFilling(TableInfo copy, TableDefinition planned) {
+    RestoreSummary wanted = planned.setting(RestoreSummary.SETTING).orElseThrow();
+    Optional<RestoreSummary> found = copy.definition().setting(RestoreSummary.SETTING);
+    if (!found.equals(Optional.of(wanted))) {
+      throw new AdminException(
+          "The table '%s' exists. Choose another suffix".formatted(planned.name())
+              + found
+                  .filter(
+                      other ->
+                          other.backupArn().isEmpty() && other.tableArn().equals(wanted.tableArn()))
+                  .map(other -> ", or finish its restore with the time " + other.time() + ".")
+                  .orElse("."));
+    }
+    if (copy.status() != TableStatus.CREATING && copy.status() != TableStatus.DELETING) {
+      return Optional.empty();
+    }
+    TableId id = copy.definition().id();
+    List<BackupJob> jobs = service.jobs().active(job -> job.table().id().equals(id));
+    if (jobs.isEmpty() || copy.status() == TableStatus.DELETING) {
+      throw new AdminException(
+          "The table '%s' is %s. Try again shortly.".formatted(planned.name(), copy.status()));
+    }
+    return Optional.of(jobs.get(0).id());
+  }
+
+  private CallContext newContext() {
+    return CallContext.forBackground(request.account(), TableData.defaultDeadline());
+  }
+}

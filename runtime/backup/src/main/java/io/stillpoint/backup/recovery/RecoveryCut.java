@@ -1,0 +1,173 @@
+package io.stillpoint.backup.recovery;
+
+import io.stillpoint.backup.BackupService;
+import io.stillpoint.backup.admin.DisasterRecovery;
+import io.stillpoint.backup.admin.DisasterRecovery.CutSummary;
+import io.stillpoint.backup.admin.DisasterRecovery.Timing;
+import io.stillpoint.backup.continuous.Cut;
+import io.stillpoint.backup.continuous.RecoveryWindow;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.ReadableStore;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.protocol.error.Throwables;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Chooses the {@link Cut} of a disaster recovery, and the tables that take part in it. The tables
+ * that an earlier run has restored still count, so that a repeated command finds the same cut.
+ * Reads the store once, when it is created.
+ */
+final class RecoveryCut {
+  /** The instant to which one table is restored. */
+  sealed interface Part {
+    /** The table returns to its own latest state. */
+    record Separate() implements Part {}
+
+    record Shared(Cut cut, RecoveryWindow archive) implements Part {
+      Instant time() {
+        return cut.timeOf(archive);
+      }
+
+      Duration leftOut() {
+        return Duration.between(time(), archive.latest());
+      }
+    }
+
+    /** The table must wait for the operator, who is told the choices. */
+    record Undecided(String choices) implements Part {}
+  }
+
+  private record Member(TableName name, RecoveryWindow archive, Optional<Instant> restored) {
+    /** Returns the latest time that the table has or can get. */
+    Instant end() {
+      return restored.orElse(archive.latest());
+    }
+
+    /** A deleted table with all of its writes is the same at any later time. */
+    boolean limitsCut() {
+      return !archive.isFinal() || end().isBefore(archive.latest());
+    }
+  }
+
+  private final Timing timing;
+  private final Instant now;
+  private final List<Member> members = new ArrayList<>();
+  private final Map<TableName, Part> parts = new HashMap<>();
+  private Optional<CutSummary> summary = Optional.empty();
+
+  /**
+   * Makes the choice.
+   *
+   * @throws AdminException if the request names a table that the plan does not have
+   */
+  RecoveryCut(BackupService service, DisasterRecovery.Request request, List<TableRecovery> tables) {
+    timing = request.timing();
+    now = service.now();
+    for (String name : timing.separately()) {
+      if (tables.stream().noneMatch(table -> selects(name, table.name()))) {
+        throw new AdminException("The plan has no table '" + name + "' to restore separately.");
+      }
+    }
+    for (TableRecovery table : tables) {
+      if (timing.separately().stream().noneMatch(name -> selects(name, table.name()))) {
+        table
+            .archive()
+            .ifPresent(
+                archive -> members.add(new Member(table.name(), archive, table.restoredTime())));
+      }
+    }
+    try {
+      choose(service.store(request.from()));
+    } catch (BackupException e) {
+      leaveUndecided(
+          members,
+          "Cannot find a cut of the archives. "
+              + Throwables.message(e)
+              + " To go on without a table's archive, add --separately TABLE.");
+    }
+  }
+
+  private static boolean selects(String choice, TableName table) {
+    return List.of(Timing.ALL, table.display(), table.account() + "/" + table.name())
+        .contains(choice);
+  }
+
+  Part partOf(TableName table) {
+    return parts.getOrDefault(table, new Part.Separate());
+  }
+
+  Optional<CutSummary> summary() {
+    return summary;
+  }
+
+  private void choose(ReadableStore store) {
+    while (!members.isEmpty()) {
+      Cut cut = Cut.find(store, members.stream().map(Member::archive).toList(), limit());
+      if (timing.time() == null && members.stream().anyMatch(member -> losesMuch(cut, member))) {
+        leaveUndecided(members, describeLoss(cut));
+        return;
+      }
+      List<Member> young =
+          members.stream().filter(member -> !cut.isServedBy(member.archive())).toList();
+      if (young.isEmpty()) {
+        members.forEach(member -> parts.put(member.name(), new Part.Shared(cut, member.archive())));
+        summary = Optional.of(new CutSummary(cut.time(), cut.exact()));
+        return;
+      }
+      if (timing.time() != null) {
+        leaveUndecided(
+            young,
+            "Its archive begins after %s. Choose a later --time, or add --separately TABLE."
+                .formatted(cut.time()));
+      }
+      members.removeAll(young);
+    }
+  }
+
+  private Instant limit() {
+    List<Instant> limits =
+        new ArrayList<>(members.stream().filter(Member::limitsCut).map(Member::end).toList());
+    limits.add(Optional.ofNullable(timing.time()).orElse(Instant.MAX));
+    return Collections.min(limits);
+  }
+
+  private boolean losesMuch(Cut cut, Member member) {
+    return member.restored().isEmpty() && cut.losesMuchOf(member.archive(), now);
+  }
+
+  private String describeLoss(Cut cut) {
+    Instant newest = Collections.max(members.stream().map(Member::end).toList());
+    List<Member> lagging =
+        members.stream()
+            .filter(
+                member -> member.limitsCut() && member.end().plus(Cut.MAX_LOSS).isBefore(newest))
+            .toList();
+    if (lagging.isEmpty()) {
+      return ("A clock was wrong, so the cut at %s may leave out over a minute of writes. Accept that"
+              + " with --time %s, or add --separately all.")
+          .formatted(cut.time(), cut.time());
+    }
+    return "A cut would leave out up to %d s, because %s. Add %s, or accept the loss with --time %s."
+        .formatted(
+            Duration.between(cut.time(), newest).toSeconds(),
+            lagging.stream()
+                .map(member -> member.name().display() + " ends at " + member.end())
+                .collect(Collectors.joining(" and ")),
+            lagging.stream()
+                .map(member -> "--separately " + member.name().display())
+                .collect(Collectors.joining(" ")),
+            cut.time());
+  }
+
+  private void leaveUndecided(List<Member> tables, String choices) {
+    tables.forEach(member -> parts.put(member.name(), new Part.Undecided(choices)));
+  }
+}
