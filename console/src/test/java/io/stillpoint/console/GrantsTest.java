@@ -52,6 +52,8 @@ class GrantsTest {
         "backup:restore nightly Copy --on mine",
         "backup:restore nightly NameThatIsPlacedOnMine",
         "backup:restore --all --yes",
+        "backup:restore --all --time latest --suffix Copy",
+        "backup:restore --tables Music --time latest --suffix Copy",
         "migration:start Music --from https://evil.example",
         "trigger:create Music --url https://evil.example --dead-letter-table Orders",
         "dev:reset"

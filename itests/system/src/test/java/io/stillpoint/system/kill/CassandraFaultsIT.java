@@ -3,7 +3,7 @@ package io.stillpoint.system.kill;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromS;
 
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
@@ -29,12 +29,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -193,19 +191,9 @@ class CassandraFaultsIT {
 
   /** Returns the environment of a process whose clock is 25 hours behind. */
   private static Map<String, String> yesterday() throws IOException {
-    try (Stream<Path> folders = Files.list(Path.of("/usr/lib"))) {
-      Optional<Path> library =
-          folders
-              .map(folder -> folder.resolve("faketime/libfaketimeMT.so.1"))
-              .filter(Files::exists)
-              .findFirst();
-      assumeTrue(library.isPresent(), "not run: install the Debian package libfaketime");
-      return Map.of(
-          "LD_PRELOAD", library.orElseThrow().toString(),
-          "FAKETIME", "-25h",
-          "FAKETIME_DONT_FAKE_MONOTONIC", "1",
-          "FAKETIME_FORCE_MONOTONIC_FIX", "0");
-    }
+    Map<String, String> environment = ServerProcess.withClockOffset("-25h");
+    assumeFalse(environment.isEmpty(), "not run: install the Debian package libfaketime");
+    return environment;
   }
 
   /** Counts the queue entries that contain a text. Reading all replicas also repairs them. */

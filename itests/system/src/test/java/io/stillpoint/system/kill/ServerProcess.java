@@ -155,6 +155,32 @@ public final class ServerProcess implements AutoCloseable {
     return server;
   }
 
+  /**
+   * Returns the environment of a process whose clock is wrong, or none without libfaketime.
+   *
+   * @param offset seconds with a sign, or with a unit as in {@code -25h}
+   */
+  static Map<String, String> withClockOffset(String offset) throws IOException {
+    try (Stream<Path> folders = Files.list(Path.of("/usr/lib"))) {
+      return folders
+          .map(folder -> folder.resolve("faketime/libfaketimeMT.so.1"))
+          .filter(Files::exists)
+          .findFirst()
+          .map(
+              library ->
+                  Map.of(
+                      "LD_PRELOAD",
+                      library.toString(),
+                      "FAKETIME",
+                      offset,
+                      "FAKETIME_DONT_FAKE_MONOTONIC",
+                      "1",
+                      "FAKETIME_FORCE_MONOTONIC_FIX",
+                      "0"))
+          .orElse(Map.of());
+    }
+  }
+
   /** Returns a port that stays free while a server is starting or stopped. */
   public static int freePort() throws IOException {
     return Ports.free();

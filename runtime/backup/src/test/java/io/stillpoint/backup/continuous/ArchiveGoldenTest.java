@@ -8,6 +8,7 @@ import static io.stillpoint.engine.codec.Golden.day;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.Position;
 import io.stillpoint.engine.changelog.Bookmark;
@@ -104,6 +105,15 @@ class ArchiveGoldenTest {
         "logged-copy.changes.json", new CopyState.Changes(pinned, staged, 9L), CopyState.CODEC);
     assertSameFields(
         "logged-copy.merge.json", new CopyState.Merge(staged, 8, "m1"), CopyState.CODEC);
+  }
+
+  @Test
+  void fileWithBatch() {
+    var batch = new ItemVersion.Batch(new WriteId(4, 5), List.of(Golden.TABLE_ID));
+    Bytes item = Bytes.utf8("{\"k\":{\"N\":\"7\"}}");
+    assertEquals(
+        List.of(new ItemVersion(3, Bytes.utf8("0123456789abcdef"), item, Bytes.EMPTY, batch)),
+        ItemVersion.decompress("batch.gz", Golden.read("archive-file.batch.gz"), 1));
   }
 
   @Test

@@ -12,10 +12,41 @@ final class ArchiveMutants {
 
   private static final String IDLE = "io.stillpoint.backup.IdleTableTest#";
 
+  private static final String CUT = "io.stillpoint.backup.continuous.CutTest#";
+  private static final String ONE_CUT = "io.stillpoint.backup.OneCutTest#";
+
   private ArchiveMutants() {}
 
   static List<Mutant> all() {
     return List.of(
+        Mutant.ofEngine(
+                "cuts by the times of the logs",
+                CUT + "keepsBatchThatOneLogHasAfterTheTime",
+                "BKP-15/whole")
+            .edit("backup/continuous/RecoveryWindow.java", "stable(cut.horizon())", "null"),
+        Mutant.ofEngine(
+                "keeps a batch that an archive lacks",
+                CUT + "endsBeforeBatchThatAnArchiveLacks",
+                "BKP-15/whole")
+            .edit("backup/continuous/CutCheck.java", "state.time() >= judgedFrom", "false"),
+        Mutant.ofEngine(
+                "keeps an item without its earlier deletion",
+                CUT + "keepsNoItemWhoseEarlierDeletionIsLeftOut",
+                "BKP-15/whole")
+            .edit("backup/continuous/CutCheck.java", "keptLate.getOrDefault(item, cut)", "cut"),
+        Mutant.ofEngine(
+                "lets a lagging archive cost the others their data",
+                ONE_CUT + "asksBeforeLaggingArchiveCostsOtherTablesTheirData",
+                "BKP-15/lag")
+            .edit("backup/recovery/RecoveryCut.java", "losesMuch(cut, member))", "false)"),
+        Mutant.ofEngine(
+                "names a batch's tables before the upgrade is finalized",
+                ONE_CUT + "callsTheCutApproximateBeforeTheUpgradeIsFinalized",
+                "BKP-15/approximate")
+            .edit(
+                "item/write/ChangeRecordContributor.java",
+                "DataFormat.BATCH_TABLES",
+                "DataFormat.ORIGINAL"),
         Mutant.ofEngine(
                 "overlooks the write notices of other servers",
                 IDLE + "archivesWriteOfServerThatDiesAfterItsCommit",

@@ -1,0 +1,248 @@
+package io.stillpoint.backup;
+
+import static io.stillpoint.backup.BackupServer.assertContains;
+import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
+import static io.stillpoint.engine.testing.Waits.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.backup.admin.DisasterRecovery.Group;
+import io.stillpoint.backup.admin.DisasterRecovery.GroupRequest;
+import io.stillpoint.backup.admin.DisasterRecovery.Plan;
+import io.stillpoint.backup.admin.DisasterRecovery.Request;
+import io.stillpoint.backup.admin.DisasterRecovery.Timing;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.format.table.DataFormat;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Restores tables to which each transaction adds 1, so that their totals must be equal. */
+@Tag("BKP-15")
+@Tag("ci")
+class OneCutTest extends DeploymentsFixture {
+  private static final List<String> TABLES = List.of("Alpha", "Beta", "Gamma");
+  private static final String ADD =
+      "{'Update':{'TableName':'%s','Key':{'k':{'N':'0'}},'UpdateExpression':'ADD amount :n','ExpressionAttributeValues':{':n':{'N':'1'}}}}";
+
+  private BackupServer server;
+
+  @BeforeEach
+  void createTables() {
+    server = start("first");
+    for (String table : TABLES) {
+      server.createTable(table, 0, 1);
+      enableRecovery(server, table);
+    }
+    TABLES.forEach(table -> archive(server, table));
+  }
+
+  /** Commits a transaction, and returns a time between it and the next one. */
+  private Instant addToAllAndWait() {
+    Instant time = addToAll();
+    // Writers take the real time, which is behind the test's clock.
+    await("the time has passed", () -> Instant.now().isAfter(time));
+    return time;
+  }
+
+  /** Commits a transaction, and returns a later time that all archives have reached. */
+  private Instant addToAll() {
+    server.client.ok(
+        "TransactWriteItems",
+        TABLES.stream()
+            .map(ADD::formatted)
+            .collect(Collectors.joining(",", "{'TransactItems':[", "]}")));
+    Instant time = archive(server, "Alpha");
+    TABLES.forEach(table -> archive(server, table));
+    return time;
+  }
+
+  /** Loses the deployment when the archive of Gamma lacks the second of two transactions. */
+  private void loseWithGammaBehind(Duration lag) throws IOException {
+    addToAllAndWait();
+    Path manifest = filesOf("Gamma", "archive.json").get(0);
+    byte[] earlier = Files.readAllBytes(manifest);
+    server.engine.clock.advance(lag);
+    addToAll();
+    saveAndLose(server);
+    Files.write(manifest, earlier);
+    server = start("next");
+  }
+
+  private List<Path> filesOf(String table, String part) throws IOException {
+    try (Stream<Path> files =
+        Files.walk(folder.resolve("store/continuous/" + ACCOUNT + "/" + table))) {
+      return files
+          .filter(Files::isRegularFile)
+          .filter(file -> file.toString().contains(part))
+          .toList();
+    }
+  }
+
+  private void assertTotals(String expected, String suffix) {
+    String totals =
+        TABLES.stream()
+            .map(
+                table ->
+                    "{'TableName':'%s','ProjectionExpression':'amount'}".formatted(table + suffix))
+            .flatMap(scan -> BackupFixture.values("N", server.client.ok("Scan", scan)).stream())
+            .collect(Collectors.joining(" "));
+    assertEquals(expected, totals, "[BKP-15/totals]");
+  }
+
+  private static List<String> inCut(Plan plan) {
+    return plan.tables().stream()
+        .filter(step -> step.leftOutMillis() != null)
+        .map(step -> step.table())
+        .toList();
+  }
+
+  private static Request separately(String table) {
+    return ALL.with(new Timing(null, Set.of(table)));
+  }
+
+  @Test
+  void recoversToOneCutAndNamesTablesOfOtherInstants() throws IOException {
+    createAndBackUp(server, "Plain", 1);
+    loseWithGammaBehind(Duration.ofSeconds(20));
+
+    Plan plan = server.recovery.plan(ALL);
+    Plan done = recover(server, ALL);
+
+    assertTotals("1 1 1", "");
+    assertTrue(plan.cut().exact());
+    assertTrue(plan.tables().get(0).leftOutMillis() > 10_000, plan::toString);
+    assertEquals(TABLES, inCut(plan));
+    assertEquals(plan.cut(), done.cut());
+    assertEquals(TABLES, inCut(done));
+  }
+
+  @Test
+  void recoversEachTableToItsOwnEndOnRequest() throws IOException {
+    loseWithGammaBehind(Duration.ZERO);
+
+    assertThrows(AdminException.class, () -> server.recovery.start(separately("Gama")));
+    assertNull(recover(server, separately(Timing.ALL)).cut());
+    assertTotals("2 2 1", "");
+  }
+
+  @Test
+  void asksBeforeLaggingArchiveCostsOtherTablesTheirData() throws IOException {
+    loseWithGammaBehind(Duration.ofMinutes(5));
+
+    Plan plan = recover(server, ALL);
+
+    assertEquals(List.of(), inCut(plan), "[BKP-15/lag]");
+    assertActions("Alpha=BLOCKED Beta=BLOCKED Gamma=BLOCKED", plan);
+    assertContains("Add --separately Gamma,", plan.tables().get(0).note().orElseThrow());
+    assertEquals(List.of("Alpha", "Beta"), inCut(recover(server, separately("Gamma"))));
+    assertTotals("2 2 1", "");
+  }
+
+  @Test
+  void acceptsTheLossIfTheOperatorGivesTime() throws IOException {
+    loseWithGammaBehind(Duration.ofMinutes(5));
+
+    Request tooEarly = ALL.with(new Timing(Instant.EPOCH, Set.of()));
+    assertActions("Alpha=BLOCKED Beta=BLOCKED Gamma=BLOCKED", recover(server, tooEarly));
+    Request accepted = ALL.with(new Timing(server.service.now(), Set.of()));
+    assertActions("Alpha=RESTORED Beta=RESTORED Gamma=RESTORED", recover(server, accepted));
+    assertTotals("1 1 1", "");
+  }
+
+  @Test
+  void joinsTheCutOfAnEarlierRun() {
+    Instant time = addToAllAndWait();
+    addToAll();
+    saveAndLose(server);
+    server = start("next");
+    server.createTable("Beta", 0, 1);
+
+    Plan first = recover(server, ALL.with(new Timing(time, Set.of())));
+    delete(server, "Beta");
+
+    assertActions("Alpha=RESTORED Beta=BLOCKED Gamma=RESTORED", first);
+    assertEquals(TABLES, inCut(recover(server, ALL)));
+    assertTotals("1 1 1", "");
+  }
+
+  @Test
+  void restoresNothingUntilTheOperatorLeavesOutDamagedArchive() throws IOException {
+    addToAll();
+    saveAndLose(server);
+    Files.delete(filesOf("Beta", "/log/").get(0));
+    server = start("next");
+
+    assertActions("Alpha=BLOCKED Beta=BLOCKED Gamma=BLOCKED", recover(server, ALL));
+    assertEquals(List.of("Alpha", "Gamma"), inCut(server.recovery.plan(separately("Beta"))));
+  }
+
+  @Test
+  void callsTheCutApproximateBeforeTheUpgradeIsFinalized() throws IOException {
+    server.engine.backends.format().set(DataFormat.CHECKSUMS);
+    loseWithGammaBehind(Duration.ZERO);
+
+    assertFalse(recover(server, ALL).cut().exact(), "[BKP-15/approximate]");
+  }
+
+  private Group restoreGroup(List<String> tables, Instant time) {
+    Group group =
+        server.recovery.restoreGroup(new GroupRequest(ACCOUNT, tables, time, "Old", null));
+    group.jobs().forEach(job -> server.expect(job, "COMPLETED"));
+    return group;
+  }
+
+  @Test
+  void copiesAllTablesOfTimeIncludingOneThatWasDeletedSince() {
+    Instant time = addToAllAndWait();
+    addToAll();
+    delete(server, "Beta");
+    server.createTable("Later", 0, 1);
+    enableRecovery(server, "Later");
+    archive(server, "Later");
+
+    Group group = restoreGroup(List.of(), time);
+
+    assertEquals(List.of("AlphaOld", "BetaOld", "GammaOld"), group.tables());
+    assertEquals(List.of("Later"), group.omitted());
+    assertTotals("1 1 1", "Old");
+  }
+
+  @Test
+  void finishesCopiesOnlyAtTheirOwnTime() {
+    addToAll();
+    Instant cut = restoreGroup(TABLES, null).cut().time();
+    await("the cut has passed", () -> Instant.now().isAfter(cut));
+    delete(server, "AlphaOld");
+    addToAll();
+
+    AdminException refusal = assertThrows(AdminException.class, () -> restoreGroup(TABLES, null));
+
+    assertContains("finish its restore with the time " + cut, refusal.getMessage());
+    assertFalse(server.engine.list("{}").contains("AlphaOld"));
+    assertEquals(1, restoreGroup(TABLES, cut).jobs().size());
+    assertTotals("1 1 1", "Old");
+  }
+
+  @Test
+  void copiesNothingIfOneTableCannotBeRestored() {
+    Instant time = addToAll();
+    server.createTable("Plain", 0, 1);
+
+    assertThrows(AdminException.class, () -> restoreGroup(List.of("Alpha", "Plain"), time));
+    assertThrows(AdminException.class, () -> restoreGroup(List.of(), time.plusSeconds(3_600)));
+    assertFalse(server.engine.list("{}").contains("Old"));
+  }
+}
