@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.Gauge;
+import io.stillpoint.backup.admin.FileExports;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ExportRequest;
 import io.stillpoint.engine.admin.ExportSummary;
+import io.stillpoint.engine.admin.ExportSummary.Source;
 import io.stillpoint.engine.admin.SnapshotCapacity;
 import io.stillpoint.engine.admin.SnapshotSummary;
 import io.stillpoint.engine.admin.Snapshots;
@@ -16,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -71,10 +74,12 @@ class SnapshotCommandsTest {
               34_000,
               Duration.ofMillis(1500),
               !request.anyOrder(),
+              Source.SNAPSHOT,
               "kind text",
-              Instant.EPOCH);
+              Instant.EPOCH,
+              Optional.empty());
         };
-    TestShell shell = shell(Map.of("export", export));
+    TestShell shell = new TestShell(TestShell.stub(FileExports.class, Map.of("export", export)));
     assertEquals(
         """
         Exported:         1,200 items (33.2 KiB) in 1.5 s, 800 items/s
@@ -92,6 +97,23 @@ class SnapshotCommandsTest {
             ExportRequest.of("000000000000", "Music", null),
             new ExportRequest("000000000000", "Music", Path.of("/m"), 0, true, false)),
         requests);
+  }
+
+  @Test
+  void exportReportsChangeLogUnlessSnapshotIsForced() {
+    TestShell shell =
+        new TestShell(
+            TestShell.stub(FileExports.class, Map.of("export", summary(Source.CHANGE_LOG))),
+            TestShell.stub(Snapshots.class, Map.of("export", summary(Source.SNAPSHOT))));
+    shell.assertPrints("snapshot:export Music /m", "As of: 1970-01-01T00:00:00Z");
+    shell.assertPrints("snapshot:export Music /m", "Consistency: change log");
+    shell.assertPrints("snapshot:export Music /m --force-snapshot", "Snapshot time: 1970");
+    shell.assertUsageError("snapshot:export Music /m --force-snapshot --logical");
+  }
+
+  private static ExportSummary summary(Source source) {
+    return new ExportSummary(
+        1, 1, Duration.ZERO, false, source, "", Instant.EPOCH, Optional.empty());
   }
 
   @Test

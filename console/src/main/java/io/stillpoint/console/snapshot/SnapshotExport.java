@@ -2,6 +2,7 @@ package io.stillpoint.console.snapshot;
 
 import static io.stillpoint.console.command.Services.require;
 
+import io.stillpoint.backup.admin.FileExports;
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ProgressBar.Unit;
@@ -13,6 +14,7 @@ import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ExportRequest;
 import io.stillpoint.engine.admin.ExportSummary;
+import io.stillpoint.engine.admin.ExportSummary.Source;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.admin.Snapshots;
 import io.stillpoint.engine.admin.Tables;
@@ -33,7 +35,8 @@ import picocli.CommandLine.Parameters;
 @CommandName("snapshot:export")
 @Command(
     header = "Exports a consistent snapshot of a table to a file.",
-    description = "Writes one {\"Item\":...} line per item, in key order.",
+    description =
+        "Writes one {\"Item\":...} line per item. A long export uses the change log and the backup store instead of a snapshot, and is not in key order.",
     footer = {
       "  snapshot:export Music /srv/music.jsonl",
       "  snapshot:export Music /srv/music.jsonl --rate 5000",
@@ -44,6 +47,7 @@ public final class SnapshotExport extends ShellCommand {
       "The export continues if the shell closes. Use job:list and job:cancel to cancel it.";
 
   @Reference volatile Optional<Snapshots> snapshotService;
+  @Reference volatile Optional<FileExports> exportService;
   @Reference volatile Optional<Tables> tableService;
 
   @Parameters(index = "0", paramLabel = "TABLE", description = "The table to export.")
@@ -69,6 +73,11 @@ public final class SnapshotExport extends ShellCommand {
       description = "Copy without a snapshot. The result is not of one instant.")
   boolean logical;
 
+  @Option(
+      names = "--force-snapshot",
+      description = "Use the database's snapshot, however long the export takes.")
+  boolean forceSnapshot;
+
   @Option(names = "--rate", paramLabel = "N", description = "Read at most N items per second.")
   long rate;
 
@@ -79,7 +88,11 @@ public final class SnapshotExport extends ShellCommand {
     if (discard == (file != null)) {
       throw usageError("Specify either FILE or --discard.");
     }
-    Snapshots snapshots = require(snapshotService);
+    if (logical && forceSnapshot) {
+      throw usageError("Specify either --logical or --force-snapshot.");
+    }
+    FileExports exports =
+        logical || forceSnapshot ? require(snapshotService)::export : require(exportService);
     ExportRequest request = new ExportRequest(account.id(), table, file, rate, anyOrder, logical);
     long total = tableService.map(this::estimateItemCount).orElse(0L);
     ProgressReporter reporter = new ProgressReporter(System.err, HINT, "Exporting", Unit.ITEMS);
@@ -89,14 +102,25 @@ public final class SnapshotExport extends ShellCommand {
           return true;
         };
     ExportSummary result =
-        reporter.run("stillpoint-export", () -> snapshots.export(request, progress));
+        reporter.run("stillpoint-export", () -> exports.export(request, progress));
     return TextTable.fields()
         .field(discard ? "Read" : "Exported", statistics(result))
         .field("File", file == null ? "" : file.toString())
         .field("Order", result.keyOrdered() ? "by key" : "unordered")
-        .field(logical ? "Started" : "Snapshot time", Formats.time(result.snapshotTime()))
-        .field(logical ? "Consistency" : "Database marker", result.marker())
+        .field(timeLabel(result), Formats.time(result.snapshotTime()))
+        .field(
+            result.source() == Source.SNAPSHOT ? "Database marker" : "Consistency",
+            result.source() == Source.CHANGE_LOG ? "change log (of one instant)" : result.marker())
+        .field("Warning", result.warning().orElse(""))
         .toString();
+  }
+
+  private static String timeLabel(ExportSummary result) {
+    return switch (result.source()) {
+      case SNAPSHOT -> "Snapshot time";
+      case CHANGE_LOG -> "As of";
+      case LOGICAL_COPY -> "Started";
+    };
   }
 
   /** Returns 0 if the table cannot be described; the export itself then reports the problem. */

@@ -26,15 +26,14 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Writes to a production table on PostgreSQL at half of its top rate for an hour, with expiring
- * items, a trigger, an open snapshot and a small heap. Nothing may keep growing, and the data must
- * be right afterward.
+ * items, a trigger, a slow backup and a small heap. Nothing may keep growing, and the data must be
+ * right afterward.
  */
 record EnduranceBenchmark(WorkloadOptions options, Report report) {
   private static final String JAVA_OPTIONS = "-Xmx256m -XX:+ExitOnOutOfMemoryError";
@@ -92,7 +91,6 @@ record EnduranceBenchmark(WorkloadOptions options, Report report) {
       ProductionTable table = ProductionTable.create(server.client(), "production");
       function.subscribe(server, table.name());
       SlowBackup backup = SlowBackup.start(server, duration);
-      Optional<String> snapshot = backup.snapshotId();
 
       CheckedWrites writes = new CheckedWrites(table, period.dividedBy(5));
       try (Load load = Load.paced(server.client().endpoint(), CLIENTS, rate, writes)) {
@@ -102,14 +100,13 @@ record EnduranceBenchmark(WorkloadOptions options, Report report) {
         load.throwIfFailed();
       }
       check("Failed puts: " + writes.failedAttempts() + " (goal 0)", writes.failedAttempts() == 0);
-      check("The snapshot stayed open", backup.snapshotId().equals(snapshot));
+      check("The backup holds no snapshot", backup.snapshotId().isEmpty());
       backup.cancel();
-      awaitScans(table);
       checkData(table, writes, deliveries);
     }
   }
 
-  /** Uses a table of its own, without a trigger, a snapshot or items that expire. */
+  /** Uses a table of its own, without a trigger, a backup or items that expire. */
   private double measureTopRate(Client client) throws Exception {
     ProductionTable table = ProductionTable.create(client, "calibration");
     Duration warmUp = options.warmUpOr(60);
@@ -164,7 +161,7 @@ record EnduranceBenchmark(WorkloadOptions options, Report report) {
     try {
       return Math.max(0.0, (double) table.countItems() - writes.lastingItemCount());
     } catch (IOException e) {
-      check("Scan beside the snapshot: " + e.getMessage(), false);
+      check("Scan beside the backup: " + e.getMessage(), false);
       return Double.NaN;
     }
   }
@@ -201,27 +198,6 @@ record EnduranceBenchmark(WorkloadOptions options, Report report) {
               trend.middle(),
               trend.last()),
           trend.levelsOff(series.noise));
-    }
-  }
-
-  /** Scans can time out until PostgreSQL has discarded the rows that the snapshot retained. */
-  private void awaitScans(ProductionTable table) throws Exception {
-    long start = System.nanoTime();
-    Await.until("the table and its indexes can be scanned", () -> canScan(table));
-    report.line(
-        "Scans had succeeded %d s after the snapshot's end",
-        Duration.ofNanos(System.nanoTime() - start).toSeconds());
-  }
-
-  private static boolean canScan(ProductionTable table) throws IOException, InterruptedException {
-    try {
-      table.countItems();
-      for (String index : INDEXES) {
-        table.scan(json("'IndexName':'%s'", index));
-      }
-      return true;
-    } catch (Client.UnavailableException e) {
-      return false;
     }
   }
 

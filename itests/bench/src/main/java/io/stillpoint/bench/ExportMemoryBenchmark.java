@@ -152,7 +152,13 @@ record ExportMemoryBenchmark(Report report, TableLoader loader, boolean logical)
         String file = folder.resolve("bench.jsonl").toString();
         List<String> command =
             new ArrayList<>(
-                List.of("snapshot:export", "bench", file, "--rate", Integer.toString(rate)));
+                List.of(
+                    "snapshot:export",
+                    "bench",
+                    file,
+                    "--rate",
+                    Integer.toString(rate),
+                    "--force-snapshot"));
         if (logical) {
           command.add("--logical");
         }

@@ -44,7 +44,8 @@ record OpenSnapshotsBenchmark(Report report) {
       try {
         for (int i = 0; i < SNAPSHOTS; i++) {
           String file = folder.resolve(round + "-" + i + ".jsonl").toString();
-          exports.add(shell.start("snapshot:export", "bench", file, "--rate", "100"));
+          exports.add(
+              shell.start("snapshot:export", "bench", file, "--rate", "100", "--force-snapshot"));
         }
         shell.awaitExports(SNAPSHOTS);
         Wrk.Result busy = gets.run(RUN);

@@ -48,7 +48,8 @@ final class PacedExportBenchmark {
   private static Measurement runWithExport(Shell shell, Scratch folder, Wrk puts) throws Exception {
     // The name can be reused, because a canceled export never publishes its file.
     String file = folder.resolve("bench.jsonl").toString();
-    Process export = shell.start("snapshot:export", "bench", file, "--rate", RATE);
+    Process export =
+        shell.start("snapshot:export", "bench", file, "--rate", RATE, "--force-snapshot");
     try {
       shell.awaitExports(1);
       Measurement latency = puts.run(RUN).tailLatency();

@@ -30,7 +30,7 @@ record StorageCosts(
   private static final int PUT_CLIENTS = 32;
 
   void measureEmptyReads(ServerProcess server) throws Exception {
-    SlowBackup backup = SlowBackup.start(server, Duration.ofMinutes(30));
+    SlowBackup backup = SlowBackup.withSnapshot(server, Duration.ofMinutes(30));
     Optional<String> snapshot = backup.snapshotId();
     long most = 0;
     long writes = 0;

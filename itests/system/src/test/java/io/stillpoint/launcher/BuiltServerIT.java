@@ -138,7 +138,8 @@ class BuiltServerIT {
     String file = exports.resolve("music.jsonl").toString();
     // At one item per second, the export outlasts the server.
     StillpointProcess export =
-        stillpoint.start("snapshot:export", "Music", file, "--rate", "1", "--data", "d");
+        stillpoint.start(
+            "snapshot:export", "Music", file, "--rate", "1", "--force-snapshot", "--data", "d");
     stillpoint.awaitShown("d", "snapshot:list", file);
     assertEquals(1, filesIn(exports), "partial files during the export");
 

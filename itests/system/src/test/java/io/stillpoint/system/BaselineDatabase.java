@@ -22,7 +22,7 @@ import org.bson.json.JsonWriterSettings;
  * A scratch database for the home instance of a baseline. A dump consists of the database's own
  * statements, so loading it involves no code of the backend under test.
  */
-interface BaselineDatabase extends AutoCloseable {
+public interface BaselineDatabase extends AutoCloseable {
   static BaselineDatabase create(String backend) {
     return switch (backend) {
       case "sqlite" -> new Sqlite();

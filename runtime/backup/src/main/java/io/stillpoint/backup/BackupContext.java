@@ -13,6 +13,7 @@ import io.stillpoint.engine.deployment.RecordSigner;
 import io.stillpoint.engine.deployment.signed.DeletionSigner;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.snapshot.AgeLimit;
 import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.server.hook.StepListener;
@@ -39,6 +40,10 @@ public record BackupContext(
 
   Instant now() {
     return host.clock().instant();
+  }
+
+  AgeLimit ageLimit() {
+    return new AgeLimit(stores.settings().maxSnapshotAge());
   }
 
   BackupQueue jobs() {
@@ -77,16 +82,16 @@ public record BackupContext(
   /** Like {@link #store}, but fails unless this deployment may write there. */
   BackupStore writableStore(BackupJob job) {
     String name = job.get(BackupJob.Parameter.BUCKET);
-    if (name == null) {
-      return owner.writable(settings(job));
-    }
-    BackupStore bucket = owner.writableBucket(job.table().account(), name);
+    BackupStore store =
+        name == null
+            ? owner.writable(settings(job))
+            : owner.writableBucket(job.table().account(), name);
     // After that check, because a detachment changes the ID before it ends the isolation.
     if (isOfOriginal(job)) {
       throw new BackupException(
           "This deployment is a detached copy, and leaves the export to its original.");
     }
-    return bucket;
+    return store;
   }
 
   /** Returns whether this deployment is a detached clone that was copied during an export. */
@@ -98,6 +103,13 @@ public record BackupContext(
   /** Finds a table, unless it is being deleted or another table has taken its name. */
   Optional<LocatedTable> locate(TableDefinition table) {
     return locateUnlessDropped(table).filter(LocatedTable::isLive);
+  }
+
+  /** Finds the table that has a name, if it serves requests. */
+  Optional<LocatedTable> locateServing(String account, String name) {
+    return host.registration(account, name, TableData.defaultDeadline())
+        .flatMap(host::locate)
+        .filter(LocatedTable::serves);
   }
 
   /** Like {@link #locate}, but also finds a sealed table. */

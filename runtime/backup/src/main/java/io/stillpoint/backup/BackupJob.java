@@ -214,17 +214,29 @@ public record BackupJob(
     return tableArn() + "/" + kind.label() + "/" + id;
   }
 
+  /**
+   * Returns whether this export has no bucket, but writes to the backup store, from which {@link
+   * FileExportAdmin} reads it.
+   */
+  public boolean isStagedExport() {
+    return kind == Kind.EXPORT
+        && get(Parameter.BUCKET) == null
+        && get(Parameter.DEPLOYMENT) != null;
+  }
+
   /** Returns the folder of the backup or export that the job works on, or null if there is none. */
   public @Nullable String folder() {
     String prefix = parameters.getOrDefault(Parameter.PREFIX, "");
     return switch (kind) {
       case BACKUP -> BackupInfo.folder(table.account(), table.name(), id);
       case EXPORT ->
-          prefix
-              + (prefix.isEmpty() || prefix.endsWith("/") ? "" : "/")
-              + "AWSDynamoDB/"
-              + id
-              + "/";
+          isStagedExport()
+              ? DeletableFolder.stagedExports(require(Parameter.DEPLOYMENT)) + id + "/"
+              : prefix
+                  + (prefix.isEmpty() || prefix.endsWith("/") ? "" : "/")
+                  + "AWSDynamoDB/"
+                  + id
+                  + "/";
       case RESTORE, IMPORT, DELETE, VERIFY -> get(Parameter.FOLDER);
     };
   }
@@ -237,11 +249,13 @@ public record BackupJob(
   /**
    * Returns the folder in which a backup, export or deletion deletes files.
    *
-   * @throws BackupException if the job names anything but one backup in the backup store, or one
-   *     export in a bucket
+   * @throws BackupException if the job names anything but one backup or staged export in the backup
+   *     store, or one export in a bucket
    */
   DeletableFolder deletableFolder() {
-    if ((kind == Kind.EXPORT) != (get(Parameter.BUCKET) != null)) {
+    if (isStagedExport()) {
+      return DeletableFolder.ofStagedExport(requireFolder());
+    } else if ((kind == Kind.EXPORT) != (get(Parameter.BUCKET) != null)) {
       throw new BackupException("An export needs a bucket, and a backup cannot be in one.");
     }
     String path = Objects.requireNonNullElse(folder(), "");

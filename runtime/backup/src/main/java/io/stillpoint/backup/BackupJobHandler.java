@@ -150,9 +150,13 @@ abstract class BackupJobHandler implements JobHandler {
 
   /** Returns the job's throttle, at the rate of its request or else of the current settings. */
   final Throttle throttle() {
+    return throttle.limitTo(rate());
+  }
+
+  /** Returns the items per second of the {@link #throttle}, or 0 for no limit. */
+  final long rate() {
     String requested = job.get(BackupJob.Parameter.RATE);
-    return throttle.limitTo(
-        requested == null ? context.stores().settings().rate() : Long.parseLong(requested));
+    return requested == null ? context.stores().settings().rate() : Long.parseLong(requested);
   }
 
   /** Continues after a preparation that each attempt repeats. */

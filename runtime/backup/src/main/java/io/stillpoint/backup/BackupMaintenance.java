@@ -100,7 +100,10 @@ public final class BackupMaintenance {
     return context.owner().examine(context.stores().settings()).decision().serves();
   }
 
-  /** Stops listing the backups that are gone, unless their store is only not mounted. */
+  /**
+   * Stops listing the backups that are gone, unless their store is only not mounted, and deletes
+   * abandoned exports.
+   */
   private void prune() {
     try {
       if (mayWrite()) {
@@ -108,6 +111,7 @@ public final class BackupMaintenance {
         if (removed > 0) {
           LOG.warn("{} listed backups are gone from the store, and no longer listed", removed);
         }
+        FileExportAdmin.deleteAbandoned(context);
       }
     } catch (BackupException | StorageException | ServiceException e) {
       LOG.debug("Cannot compare the catalog with the store: {}", e.getMessage());

@@ -168,6 +168,10 @@ public final class BackupService implements AutoCloseable {
     }
   }
 
+  BackupContext context() {
+    return context;
+  }
+
   public Instant now() {
     return context.now();
   }
@@ -469,7 +473,11 @@ public final class BackupService implements AutoCloseable {
     if (request.sourceStore() != null) {
       return request.with(Parameter.REGION, context.host().region());
     } else if (request.kind() == Kind.EXPORT) {
-      context.store(request);
+      if (request.get(Parameter.BUCKET) == null) {
+        preconditions.requireWritable();
+      } else {
+        context.store(request);
+      }
       ReadableStore.requireInside(request.requireFolder());
       return withLocation(request).with(Parameter.DEPLOYMENT, deployment());
     } else if (request.kind() == Kind.RESTORE) {

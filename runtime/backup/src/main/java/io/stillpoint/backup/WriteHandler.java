@@ -33,11 +33,14 @@ import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.engine.job.JobHandler.Step;
 import io.stillpoint.engine.job.JobReport.Outcome;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.snapshot.AgeLimit;
 import io.stillpoint.engine.snapshot.OpenSnapshot;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableLineage;
+import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.model.StoredItem;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,13 +61,17 @@ import org.slf4j.LoggerFactory;
  * Writes a backup or export.
  *
  * <p>The items come from a snapshot of the table or, for an export of an earlier time, from its
- * recovery archive. Neither survives its attempt. If the backend has no snapshots, or an attempt
- * has lost one, the job makes a {@link LoggedCopy} instead, which later attempts continue.
+ * recovery archive. Neither survives its attempt. If the backend has no snapshots, the copy would
+ * outlast their {@link AgeLimit}, or an attempt has lost one, the job makes a {@link LoggedCopy}
+ * instead, which later attempts continue.
  *
  * <p>An attempt creates its writer, opens its input, copies the items over many steps, and commits
  * its files through the {@link BackupFolder}.
  */
 final class WriteHandler extends BackupJobHandler {
+  static final String KEPT_SNAPSHOT =
+      "The snapshot has no age limit, which can slow writers, because the change log cannot be used.";
+
   private static final Logger LOG = LoggerFactory.getLogger(WriteHandler.class);
 
   private final Executor compressors;
@@ -151,6 +158,9 @@ final class WriteHandler extends BackupJobHandler {
               .isPresent()) {
         throw new TransientException(
             "The table is being deleted, and the export will read its last state.", e);
+      }
+      if (e instanceof ServiceException refusal && refusal.type() == ErrorType.RESOURCE_NOT_FOUND) {
+        throw tableDeleted();
       }
       throw e;
     }
@@ -292,32 +302,39 @@ final class WriteHandler extends BackupJobHandler {
       return work().total();
     }
 
+    long estimate = context.host().estimateItems(located);
+    AgeLimit limit = context.ageLimit();
     boolean canUseLog = LogPins.canPin(located.definition());
     boolean hasLostSnapshot = checkpoint().isPresent();
-    if (canUseLog && hasLostSnapshot) {
+    boolean needsLog =
+        hasLostSnapshot || job().isStagedExport() || limit.isTooShortFor(estimate, rate());
+    String obstacle = "The table is being migrated.";
+    if (canUseLog && needsLog) {
       try {
         openLoggedCopy(writer);
-        return work().total();
+        return estimate;
       } catch (TransientException e) {
         // A database that is full or read-only may still offer snapshots.
-        LOG.info("Job {} cannot use the change log: {}", job().id(), e.getMessage());
+        obstacle = Throwables.message(e);
       }
     }
     Predecessors predecessors = listPredecessors();
     String purpose = job().kind().label() + " " + job().id();
+    AgeLimit applied = canUseLog && !needsLog ? limit : AgeLimit.NONE;
     Optional<OpenSnapshot> snapshot =
-        context.snapshots().openForBackup(table.account(), table.name(), purpose, slot);
+        context.snapshots().openForBackup(table.account(), table.name(), purpose, applied, slot);
     if (snapshot.isEmpty() && canUseLog) {
-      long estimate = context.host().estimateItems(located);
       openLoggedCopy(writer);
       return estimate;
+    } else if (snapshot.isPresent() && needsLog) {
+      LOG.warn("Job {}: {} {}", job().id(), KEPT_SNAPSHOT, obstacle);
     }
     read(
         snapshot.orElseGet(
             () -> context.snapshots().openLogical(table.account(), table.name(), purpose)),
         located.instance(),
         predecessors);
-    return context.host().estimateItems(located);
+    return estimate;
   }
 
   /**

@@ -21,6 +21,7 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.snapshot.AgeLimit;
 import io.stillpoint.engine.snapshot.OpenSnapshot;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestClock;
@@ -116,7 +117,8 @@ class BackupJobTest extends BackupFixture {
     String id = server.backUp();
     server.expect(server.backups.restore(id, "Copy", null), "COMPLETED");
     assertContains("'Count':5", server.client.ok("Scan", "{'TableName':'Copy','IndexName':'byV'}"));
-    try (OpenSnapshot snapshot = server.source.open(ACCOUNT, "Copy", "test", false)) {
+    try (OpenSnapshot snapshot =
+        server.source.open(ACCOUNT, "Copy", "test", false, AgeLimit.NONE)) {
       assertContains(
           id, snapshot.definition().setting(RestoreSummary.SETTING).orElseThrow().backupArn());
       assertNull(server.engine.describe("Copy").get("RestoreSummary"));
@@ -126,7 +128,7 @@ class BackupJobTest extends BackupFixture {
   @Test
   @Tag("LITE-3")
   void waitsForSlotAndNamesItsHolder() {
-    OpenSnapshot holder = server.source.open(ACCOUNT, TABLE, "test", false);
+    OpenSnapshot holder = server.source.open(ACCOUNT, TABLE, "test", false, AgeLimit.NONE);
     String id = server.startBackup();
     awaitProblem("the only slot is taken: 1 snapshot");
     holder.close();
@@ -158,7 +160,7 @@ class BackupJobTest extends BackupFixture {
   @Test
   @Tag("BKP-7")
   void cancelsBackupThatWaitsForSlot() {
-    try (OpenSnapshot holder = server.source.open(ACCOUNT, TABLE, "test", false)) {
+    try (OpenSnapshot holder = server.source.open(ACCOUNT, TABLE, "test", false, AgeLimit.NONE)) {
       String id = server.startBackup();
       awaitProblem("the only slot is taken");
       server.jobs.cancel(id);

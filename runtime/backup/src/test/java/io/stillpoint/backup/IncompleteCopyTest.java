@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.snapshot.AgeLimit;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.format.table.TableMigration;
 import io.stillpoint.protocol.error.ServiceException;
@@ -73,7 +74,9 @@ class IncompleteCopyTest extends BackupFixture {
     server.directory.removeSnapshots(backend.snapshots());
     server.directory.addSnapshots(overtaken, TestEngine.properties("local"));
 
-    assertThrows(ServiceException.class, () -> server.source.open(ACCOUNT, TABLE, "test", false));
+    assertThrows(
+        ServiceException.class,
+        () -> server.source.open(ACCOUNT, TABLE, "test", false, AgeLimit.NONE));
     assertEquals(backend.storage().limits().permits(), backend.storage().limits().freePermits());
   }
 

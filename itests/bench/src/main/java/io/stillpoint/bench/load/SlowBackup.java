@@ -8,18 +8,25 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Holds a snapshot open, by backing up a new table {@code bench} at one item a second. */
+/** Backs up a new table {@code bench} at one item a second. */
 public record SlowBackup(Shell shell, String job) {
   /** More items than a backup reads ahead. It closes the snapshot once it has read them all. */
   private static final int SPARE_ITEMS = 20_000;
 
+  /** Starts a backup that holds a snapshot open, without an age limit. */
+  public static SlowBackup withSnapshot(ServerProcess server, Duration atLeast) throws Exception {
+    server.shell().run("setting:set", "backup.maxSnapshotAgeMillis=0");
+    SlowBackup backup = start(server, atLeast);
+    Await.until("the backup has a snapshot", () -> backup.snapshotId().isPresent());
+    return backup;
+  }
+
+  /** Starts a backup with the server's own choice of method, which is the change log. */
   public static SlowBackup start(ServerProcess server, Duration atLeast) throws Exception {
     BenchTable.createTable(server.client());
     BenchTable.load(
         server.client(), (int) (SPARE_ITEMS + atLeast.toSeconds()) / BenchTable.PER_PARTITION);
-    SlowBackup backup = new SlowBackup(server.shell(), startJob(server.shell(), "1"));
-    Await.until("the backup has a snapshot", () -> backup.snapshotId().isPresent());
-    return backup;
+    return new SlowBackup(server.shell(), startJob(server.shell(), "1"));
   }
 
   /** Starts a backup of {@code bench} at a rate in items per second, and returns its job's ID. */
@@ -28,10 +35,9 @@ public record SlowBackup(Shell shell, String job) {
     return Json.values("id", String.join("", job)).get(0);
   }
 
-  /** Cancels the backup, and waits until its snapshot is closed. */
-  public void cancel() throws Exception {
+  /** Cancels the backup. Fails if it is no longer running. */
+  public void cancel() throws IOException, InterruptedException {
     shell.run("job:cancel", job);
-    Await.until("the snapshot is closed", () -> snapshotId().isEmpty());
   }
 
   /** Returns the ID of the open snapshot, which changes if the backup starts over. */

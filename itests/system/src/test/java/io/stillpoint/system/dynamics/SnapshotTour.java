@@ -78,7 +78,9 @@ record SnapshotTour(ServerProcess server, DynamoDbClient sdk) {
    */
   Future<String> startExport(String target, int rate) throws Exception {
     int before = json("snapshot:list").size();
-    String[] words = {"snapshot:export", TABLE, target, "--rate", Integer.toString(rate)};
+    String[] words = {
+      "snapshot:export", TABLE, target, "--rate", Integer.toString(rate), "--force-snapshot"
+    };
     System.out.println("$ bin/stillpoint " + String.join(" ", words) + " &");
     FutureTask<String> export = new FutureTask<>(() -> server.shell(words));
     new Thread(export, "export").start();

@@ -79,7 +79,14 @@ class BackupFaultsIT {
       importTable(server);
       FutureTask<String> export =
           new FutureTask<>(
-              () -> server.shell("snapshot:export", "Music", outside + "/out", "--rate", "10"));
+              () ->
+                  server.shell(
+                      "snapshot:export",
+                      "Music",
+                      outside + "/out",
+                      "--rate",
+                      "10",
+                      "--force-snapshot"));
       new Thread(export).start();
       Workloads.await("the partial file exists", () -> outside.toFile().list().length == 2);
       server.kill();
@@ -95,7 +102,9 @@ class BackupFaultsIT {
   void endOfScheduledBackupWakesPoller() throws Exception {
     String database = TestServer.createDatabase();
     Map<String, List<String>> files = new HashMap<>(PostgresServers.homeConfig(database));
-    files.put("io.stillpoint.backup.cfg", List.of("schedule.daily.every=1d", "rate=10"));
+    files.put(
+        "io.stillpoint.backup.cfg",
+        List.of("schedule.daily.every=1d", "rate=10", "maxSnapshotAgeMillis=0"));
     try (ServerProcess server = ServerProcess.start(data, files);
         DynamoDbClient sdk = Workloads.connect(server)) {
       importTable(server);

@@ -3,6 +3,7 @@ package io.stillpoint.backup.config;
 import static io.stillpoint.support.config.SettingTypes.flag;
 import static io.stillpoint.support.config.SettingTypes.integer;
 import static io.stillpoint.support.config.SettingTypes.listOf;
+import static io.stillpoint.support.config.SettingTypes.millis;
 import static io.stillpoint.support.config.SettingTypes.secret;
 
 import io.stillpoint.server.config.BackupKeys;
@@ -11,6 +12,7 @@ import io.stillpoint.support.config.Setting;
 import io.stillpoint.support.config.SettingValues;
 import io.stillpoint.support.config.SettingsSchema;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +28,7 @@ import java.util.TreeSet;
  * @param encryptionKeys the first encrypts the store's new files; empty for no encryption
  * @param allowUnencrypted whether an encrypted store may also hold plain files
  * @param rate the items per second that one backup or export may read, or 0 for no limit
+ * @param maxSnapshotAge how long a backup or export may read a snapshot, or zero for no limit
  * @param buckets the locations for imports and exports, by the name that clients use
  */
 public record BackupSettings(
@@ -35,6 +38,7 @@ public record BackupSettings(
     boolean allowUnencrypted,
     int gzipLevel,
     int rate,
+    Duration maxSnapshotAge,
     Map<String, Bucket> buckets,
     List<Schedule> schedules) {
   public static final String PID = BackupKeys.PID;
@@ -70,6 +74,13 @@ public record BackupSettings(
           .describedAs(
               "The items per second for each backup, export or verification, or 0 for no"
                   + " limit. `backup:create --rate` overrides it.");
+  private static final Setting<Duration> MAX_SNAPSHOT_AGE =
+      SCHEMA
+          .declare("maxSnapshotAgeMillis", millis(0, Integer.MAX_VALUE))
+          .defaultsTo(120_000)
+          .describedAs(
+              "How long a backup or export may read a snapshot, or 0 for no limit. A longer one"
+                  + " [uses the change log](snapshots.md#long-copies).");
 
   /** A location in which the given accounts may read everything and create exports. */
   public record Bucket(StoreLocation location, List<String> accounts) {}
@@ -99,6 +110,7 @@ public record BackupSettings(
         values.get(ALLOW_UNENCRYPTED),
         values.get(GZIP_LEVEL),
         values.get(RATE),
+        values.get(MAX_SNAPSHOT_AGE),
         Map.copyOf(buckets),
         Schedule.parseAll(values));
   }

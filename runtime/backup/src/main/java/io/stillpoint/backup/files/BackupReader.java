@@ -11,7 +11,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Reads a backup. It verifies each file's checksum before it returns any item of that file. */
-public record BackupReader(ReadableStore store, Manifest manifest) implements ItemSource {
+public record BackupReader(ReadableStore store, Manifest manifest, String folder)
+    implements ItemSource {
+  /** Reads a backup in the folder that its manifest names. */
+  public BackupReader(ReadableStore store, Manifest manifest) {
+    this(store, manifest, manifest.info().folder());
+  }
+
   /**
    * Reads the manifest in a folder, and checks that every data file is present with the right size.
    *
@@ -61,7 +67,7 @@ public record BackupReader(ReadableStore store, Manifest manifest) implements It
   }
 
   private String key(Manifest.DataFile file) {
-    return manifest.info().folder() + file.path();
+    return folder + file.path();
   }
 
   private Bytes read(Manifest.DataFile file) {

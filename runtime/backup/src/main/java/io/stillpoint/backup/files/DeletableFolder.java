@@ -19,6 +19,7 @@ public final class DeletableFolder {
   private static final String JOB_ID = "\\d{14}-\\p{XDigit}{8}/";
   private static final Pattern BACKUP = Pattern.compile(BackupInfo.ROOT + "[^/]+/[^/]+/" + JOB_ID);
   private static final Pattern EXPORT = Pattern.compile("(?s)(.+/)?AWSDynamoDB/" + JOB_ID);
+  private static final Pattern STAGED_EXPORT = Pattern.compile("exports/[^/]+/" + JOB_ID);
   private static final Pattern ARCHIVE = Pattern.compile("continuous/([^/]+/){3,4}");
 
   private final String path;
@@ -38,6 +39,16 @@ public final class DeletableFolder {
   /** Accepts {@code PREFIX/AWSDynamoDB/ID/}, whose prefix is optional. */
   public static DeletableFolder ofExport(String path) {
     return new DeletableFolder(path, EXPORT, "export");
+  }
+
+  /** Accepts {@code exports/DEPLOYMENT/ID/}. */
+  public static DeletableFolder ofStagedExport(String path) {
+    return new DeletableFolder(path, STAGED_EXPORT, "staged export");
+  }
+
+  /** Returns the folder of the backup store in which a deployment stages its exports. */
+  public static String stagedExports(String deployment) {
+    return "exports/" + deployment + "/";
   }
 
   /** Accepts {@code continuous/ACCOUNT/TABLE/ID/}, and the folder of one cycle in it. */

@@ -193,6 +193,7 @@ final class TransferOperations {
         .filter(
             entry ->
                 entry.job().kind() == kind
+                    && !entry.job().isStagedExport()
                     && entry.job().table().account().equals(caller.account())
                     && entry.job().arn().equals(arn.text()));
   }

@@ -43,6 +43,11 @@ final class BackupMutants {
                 "BKP-14/signed")
             .edit("backup/BackupJob.java", "path == null && sourceStore == null", "path == null"),
         Mutant.ofEngine(
+                "reads a snapshot beyond its age limit",
+                TESTS + "LongCopyTest#backupBeginsAnewOnceItsSnapshotIsTooOld",
+                "SNAP-9/way")
+            .edit("snapshot/OpenSnapshot.java", "limit.isExceededBy(age())", "false"),
+        Mutant.ofEngine(
                 "trims a pinned log",
                 TESTS + "LoggedBackupTest#keepsLogBeyondItsRetention",
                 "BKP-11/pinned")

@@ -25,6 +25,7 @@ public interface Snapshots {
   /**
    * Writes a snapshot of a table to a file, one {@code {"Item":...}} line of canonical DynamoDB
    * JSON per item. Blocks until the file is complete and synced. A failed export leaves no file.
+   * The snapshot has no age limit, so this is for an operator who insists on one.
    *
    * @param progress called about once a second; returns false to cancel the export
    * @throws AdminException if the export fails or is canceled

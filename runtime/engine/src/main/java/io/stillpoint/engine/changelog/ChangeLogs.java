@@ -31,7 +31,6 @@ import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.ServingPeriod;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.ChangeLogSettings;
-import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.ClientMessages;
@@ -355,7 +354,7 @@ public final class ChangeLogs implements AutoCloseable {
         return NextRun.NEVER;
       }
       long oldest = log.chunks(head.first(), head.first() + 1, Fetch.HEADERS).get(0).time();
-      Instant expiry = WriteTimes.toInstant(oldest).plus(StreamDefinition.RETENTION);
+      Instant expiry = WriteTimes.toInstant(oldest).plus(sequencer.retention(log));
       return Collections.max(
           List.of(nextTrim.remaining(), Duration.between(sequencer.clock().instant(), expiry)));
     }

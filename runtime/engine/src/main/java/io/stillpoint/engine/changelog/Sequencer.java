@@ -13,6 +13,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.changelog.LogHead.ShardKey;
 import io.stillpoint.format.entry.OutboxKey;
 import io.stillpoint.format.entry.WriteTimes;
+import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.error.Throwables;
@@ -224,10 +225,17 @@ public final class Sequencer {
     if (head.first() >= end || !log.settings().pins().isEmpty()) {
       return false;
     }
-    long horizon = WriteTimes.of(clock.instant().minus(StreamDefinition.RETENTION));
+    long horizon = WriteTimes.of(clock.instant().minus(retention(log)));
     BatchSizer chunks = sizers.get(log.table().id()).trimmedChunks();
     int limit = (int) Math.min(end - head.first(), chunks.size());
     return chunks.call(limit, () -> trim(log, head, limit, horizon));
+  }
+
+  /** Returns how long a log keeps its records: not at all if only a finished copy needed them. */
+  Duration retention(ChangeLog log) {
+    ChangeLogSettings settings = log.settings();
+    boolean unused = !settings.isRecording() && settings.readableStreams(clock.instant()).isEmpty();
+    return unused ? Duration.ZERO : StreamDefinition.RETENTION;
   }
 
   private static boolean trim(ChangeLog log, LogHead head, int limit, long horizon) {

@@ -1,10 +1,6 @@
 package io.stillpoint.engine.snapshot;
 
-import io.stillpoint.api.error.StorageException;
-import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.engine.backend.Throttle;
-import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.support.config.Platform;
 import java.io.BufferedOutputStream;
@@ -27,11 +23,12 @@ import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the items of a snapshot to a file as JSON lines. The data goes to a temporary file, which
- * is synced and renamed on success and deleted on failure.
+ * Writes items to a file as JSON lines. The data goes to a temporary file, which is synced and
+ * renamed on success and deleted on failure.
  */
 public final class ItemExport {
   private static final byte[] LINE_PREFIX = "{\"Item\":".getBytes(StandardCharsets.US_ASCII);
@@ -42,7 +39,7 @@ public final class ItemExport {
   /** Keeps a throttled export responsive to cancellation. */
   private static final Duration MAX_SLEEP = Duration.ofMillis(100);
 
-  private final OpenSnapshot snapshot;
+  private final Supplier<@Nullable ByteBuffer> items;
   private final @Nullable Path file;
   private final Throttle throttle;
   private final LongPredicate progress;
@@ -52,13 +49,17 @@ public final class ItemExport {
   /**
    * Prepares an export.
    *
+   * @param items yields the JSON of the next item in a buffer with an array, or null at the end
    * @param file the target, which must not exist; null to discard the output
    * @param throttle limits the items per second
    * @param progress receives the bytes written about once a second; returns false to cancel
    */
   public ItemExport(
-      OpenSnapshot snapshot, @Nullable Path file, Throttle throttle, LongPredicate progress) {
-    this.snapshot = snapshot;
+      Supplier<@Nullable ByteBuffer> items,
+      @Nullable Path file,
+      Throttle throttle,
+      LongPredicate progress) {
+    this.items = items;
     this.file = file;
     this.throttle = throttle;
     this.progress = progress;
@@ -67,9 +68,8 @@ public final class ItemExport {
   /**
    * Runs the export and returns the number of bytes written.
    *
-   * @throws CancellationException if an operator closes the snapshot, the progress callback returns
-   *     false or the thread is interrupted
-   * @throws StorageException if the snapshot ends early
+   * @throws CancellationException if the progress callback returns false or the thread is
+   *     interrupted
    */
   public long run() throws IOException {
     if (file == null) {
@@ -102,24 +102,13 @@ public final class ItemExport {
 
   private void write(OutputStream out) throws IOException {
     lastReportNanos = System.nanoTime();
-    for (Entry entry = next(); entry != null; entry = next()) {
-      // Throws if the entry is not an item or has a newer format.
-      EntryHeader.read(entry.value());
-      ByteBuffer json = ItemEntry.json(entry.value());
+    for (ByteBuffer json = items.get(); json != null; json = items.get()) {
       out.write(LINE_PREFIX);
       out.write(json.array(), json.arrayOffset() + json.position(), json.remaining());
       out.write(LINE_SUFFIX);
       bytes += LINE_PREFIX.length + json.remaining() + LINE_SUFFIX.length;
       keepRate();
       reportProgress();
-    }
-  }
-
-  private @Nullable Entry next() {
-    try {
-      return snapshot.next();
-    } catch (StorageException e) {
-      throw snapshot.isCanceled() ? new CancellationException() : e;
     }
   }
 

@@ -7,6 +7,7 @@ import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.InstanceSnapshots;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableSnapshots;
 import java.time.Duration;
@@ -25,11 +26,14 @@ public final class OpenSnapshot implements AutoCloseable {
   private final boolean keyOrdered;
   private final Runnable onClosed;
 
+  private final AgeLimit limit;
+  private final EngineClock clock;
   private final Instant openedAt;
-  private final long startNanos = System.nanoTime();
+  private final long startNanos;
   private @Nullable SampledItems sample;
   private volatile long items;
   private volatile boolean canceled;
+  private boolean tooOld;
   private volatile @Nullable String expiryReason;
 
   /**
@@ -37,15 +41,20 @@ public final class OpenSnapshot implements AutoCloseable {
    *
    * @param openedBy null for a {@link LogicalCopy}
    * @param anyOrder whether to read in the fastest order instead of key order
+   * @param limit the first read after it expires the snapshot
    * @param onClosed called after each {@link #close}
    */
   public OpenSnapshot(
       @Nullable InstanceSnapshots openedBy,
       TableSnapshot snapshot,
       boolean anyOrder,
-      Instant openedAt,
+      AgeLimit limit,
+      EngineClock clock,
       Runnable onClosed) {
-    this.openedAt = openedAt;
+    this.limit = limit;
+    this.clock = clock;
+    openedAt = clock.instant();
+    startNanos = clock.nanoTime();
 
     this.openedBy = openedBy;
     this.snapshot = snapshot;
@@ -63,6 +72,10 @@ public final class OpenSnapshot implements AutoCloseable {
   /** Returns the next item, or null at the end; see {@link EntryCursor#next}. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
   public @Nullable Entry next() {
+    if (expiryReason == null && limit.isExceededBy(age())) {
+      tooOld = true;
+      expire("it has passed the age limit of " + limit.age().toMillis() + " ms");
+    }
     // Cleared first, because the null that follows an error or the end must not be checked.
     SampledItems sampled = sample;
     sample = null;
@@ -95,7 +108,7 @@ public final class OpenSnapshot implements AutoCloseable {
   }
 
   public Duration age() {
-    return Duration.ofNanos(System.nanoTime() - startNanos);
+    return Duration.ofNanos(clock.nanoTime() - startNanos);
   }
 
   /** Returns the time at which the snapshot was opened, by this server's clock. */
@@ -133,6 +146,11 @@ public final class OpenSnapshot implements AutoCloseable {
    */
   public boolean isCanceled() {
     return canceled;
+  }
+
+  /** Tells the reading thread whether the age limit has expired the snapshot. */
+  boolean isTooOld() {
+    return tooOld;
   }
 
   /** Expires the snapshot at an operator's request. */

@@ -4,9 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.backend.OnlineCopy;
+import io.stillpoint.api.error.SnapshotExpiredException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.error.UnsupportedException;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ExportRequest;
@@ -26,22 +29,25 @@ import io.stillpoint.engine.job.JobHandler.Work;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.LocalJob;
 import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongConsumer;
-import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -49,7 +55,9 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
 /** Implements {@link Snapshots}: runs exports and online copies, and shows the open snapshots. */
-@Component(service = Snapshots.class, immediate = true)
+@Component(
+    service = {Snapshots.class, SnapshotAdmin.class},
+    immediate = true)
 public final class SnapshotAdmin implements Snapshots {
   private static final long SHUTDOWN_TIMEOUT_SECONDS = 2;
 
@@ -63,6 +71,14 @@ public final class SnapshotAdmin implements Snapshots {
 
   /** Each export holds the read lock, which lets shutdown wait for all of them. */
   private final ReadWriteLock exporting = new ReentrantReadWriteLock();
+
+  private volatile boolean closed;
+
+  /** A way to read a table and to write the requested file, with an {@link ItemExport}. */
+  public interface ExportMethod {
+    /** Throws {@link CancellationException} once {@code progress} returns false. */
+    ExportSummary run(Predicate<ExportSummary> progress) throws IOException;
+  }
 
   @Activate
   public SnapshotAdmin(
@@ -93,6 +109,7 @@ public final class SnapshotAdmin implements Snapshots {
    */
   @Deactivate
   public void close() {
+    closed = true;
     source.close();
     try {
       if (exporting.writeLock().tryLock(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
@@ -103,11 +120,11 @@ public final class SnapshotAdmin implements Snapshots {
     }
   }
 
-  private OpenSnapshot open(ExportRequest request) {
+  private OpenSnapshot open(ExportRequest request, AgeLimit limit) {
     String purpose =
         request.file() == null ? "export (output discarded)" : "export to " + request.file();
     if (!request.logical()) {
-      return source.open(request.account(), request.table(), purpose, request.anyOrder());
+      return source.open(request.account(), request.table(), purpose, request.anyOrder(), limit);
     }
     return source.openLogical(request.account(), request.table(), purpose);
   }
@@ -147,40 +164,79 @@ public final class SnapshotAdmin implements Snapshots {
 
   @Override
   public ExportSummary export(ExportRequest request, Predicate<ExportSummary> progress) {
+    return export(
+        request, progress, goesOn -> writeSnapshot(request, AgeLimit.NONE, goesOn).orElseThrow());
+  }
+
+  /** Runs an export as a local job, and explains its failures to the operator. */
+  public ExportSummary export(
+      ExportRequest request, Predicate<ExportSummary> progress, ExportMethod method) {
     if (request.file() != null) {
       requireNewFile(request.file());
     }
     var subject =
         new LocalJob.Subject("export", "Export to a file", request.account(), request.table());
     return jobs.runLocally(
-        subject, List.of(JobAction.CANCEL), job -> runAsJob(request, progress, job));
+        subject, List.of(JobAction.CANCEL), job -> runAsJob(request, progress, method, job));
   }
 
   private ExportSummary runAsJob(
-      ExportRequest request, Predicate<ExportSummary> progress, LocalJob job) {
+      ExportRequest request, Predicate<ExportSummary> progress, ExportMethod method, LocalJob job) {
     Predicate<ExportSummary> goesOn =
         sofar -> {
+          if (closed) {
+            throw new SnapshotExpiredException("the engine stopped");
+          }
           job.report(new Work(sofar.items(), 0), sofar.bytes());
           return !job.isCanceled() && progress.test(sofar);
         };
     ExportSummary result =
-        partialFiles.whileWriting(request.file(), () -> runExport(request, goesOn, job));
+        partialFiles.whileWriting(request.file(), () -> runExport(request, goesOn, method, job));
     job.report(new Work(result.items(), 0), result.bytes());
     return result;
   }
 
+  /**
+   * Writes the requested file from a snapshot or logical copy, as part of an {@link ExportMethod}.
+   * Returns empty, and leaves no file, if the snapshot has passed its age limit.
+   */
+  public Optional<ExportSummary> writeSnapshot(
+      ExportRequest request, AgeLimit limit, Predicate<ExportSummary> progress) throws IOException {
+    try (OpenSnapshot snapshot = open(request, limit)) {
+      ItemExport export =
+          new ItemExport(
+              () -> nextJson(snapshot),
+              request.file(),
+              new Throttle(clock).limitTo(request.itemsPerSecond()),
+              bytes -> progress.test(summary(snapshot, bytes)));
+      try {
+        return Optional.of(summary(snapshot, export.run()));
+      } catch (StorageException e) {
+        if (snapshot.isTooOld()) {
+          return Optional.empty();
+        }
+        throw snapshot.isCanceled() ? new CancellationException() : e;
+      }
+    }
+  }
+
+  private static @Nullable ByteBuffer nextJson(OpenSnapshot snapshot) {
+    Entry entry = snapshot.next();
+    if (entry == null) {
+      return null;
+    }
+    // Throws if the entry is not an item or has a newer format.
+    EntryHeader.read(entry.value());
+    return ItemEntry.json(entry.value());
+  }
+
   private ExportSummary runExport(
-      ExportRequest request, Predicate<ExportSummary> progress, LocalJob job) {
+      ExportRequest request, Predicate<ExportSummary> progress, ExportMethod method, LocalJob job) {
     String table = request.table();
     Path file = request.file();
     exporting.readLock().lock();
-    try (OpenSnapshot snapshot = open(request)) {
-      LongPredicate onProgress = bytes -> progress.test(summary(snapshot, bytes));
-      return summary(
-          snapshot,
-          new ItemExport(
-                  snapshot, file, new Throttle(clock).limitTo(request.itemsPerSecond()), onProgress)
-              .run());
+    try {
+      return method.run(progress);
     } catch (TableNotFoundException e) {
       throw AdminException.tableNotFound(request.account(), table);
     } catch (CancellationException e) {
@@ -274,7 +330,9 @@ public final class SnapshotAdmin implements Snapshots {
         bytes,
         snapshot.age(),
         snapshot.keyOrdered(),
+        snapshot.isLogical() ? ExportSummary.Source.LOGICAL_COPY : ExportSummary.Source.SNAPSHOT,
         snapshot.marker(),
-        snapshot.openedAt());
+        snapshot.openedAt(),
+        Optional.empty());
   }
 }

@@ -130,18 +130,24 @@ public final class SnapshotSource {
    * @throws ServiceException if the instance or the metadata store is unavailable, or the table is
    *     the incomplete copy of a migration
    */
-  public OpenSnapshot open(String account, String table, String purpose, boolean anyOrder) {
+  public OpenSnapshot open(
+      String account, String table, String purpose, boolean anyOrder, AgeLimit limit) {
     try (JobBudget.Claim slot = budget.claim(Category.LONG_READ, () -> "snapshot of " + table)) {
-      return open(account, table, purpose, anyOrder, slot);
+      return open(account, table, purpose, anyOrder, limit, slot);
     }
   }
 
   private OpenSnapshot open(
-      String account, String table, String purpose, boolean anyOrder, JobBudget.Claim slot) {
+      String account,
+      String table,
+      String purpose,
+      boolean anyOrder,
+      AgeLimit limit,
+      JobBudget.Claim slot) {
     TableRegistration row = registration(account, table);
     return Retry.onResult()
         .atMost(MAX_OPEN_ATTEMPTS)
-        .callUntil(() -> tryOpen(row, purpose, anyOrder, slot), Optional::isPresent)
+        .callUntil(() -> tryOpen(row, purpose, anyOrder, limit, slot), Optional::isPresent)
         .orElseThrow(
             () ->
                 new TransientException(
@@ -150,14 +156,19 @@ public final class SnapshotSource {
 
   /** Returns empty if a swap cut over after the table was located. */
   private Optional<OpenSnapshot> tryOpen(
-      TableRegistration row, String purpose, boolean anyOrder, JobBudget.Claim slot) {
+      TableRegistration row,
+      String purpose,
+      boolean anyOrder,
+      AgeLimit limit,
+      JobBudget.Claim slot) {
     LocatedTable copy = servingCopy(row);
     String instance = copy.instance();
     InstanceSnapshots engine = directory.snapshots(instance);
     SampledItems sample = new SampledItems(backends, engine, instance, copy.stored());
     TableSnapshot opened = openWithinSlots(engine, instance, copy.stored(), slot);
     if (isServing(TableSnapshots.definition(opened.table()).swap())) {
-      return Optional.of(track(engine, opened, instance, purpose, anyOrder).checking(sample));
+      return Optional.of(
+          track(engine, opened, instance, purpose, anyOrder, limit).checking(sample));
     }
     opened.close();
     return Optional.empty();
@@ -192,9 +203,9 @@ public final class SnapshotSource {
    * @throws io.stillpoint.api.error.LimitExceededException if no permit or no required slot is free
    */
   public Optional<OpenSnapshot> openForBackup(
-      String account, String table, String purpose, JobBudget.Claim slot) {
+      String account, String table, String purpose, AgeLimit limit, JobBudget.Claim slot) {
     try {
-      return Optional.of(open(account, table, purpose, /* anyOrder= */ false, slot));
+      return Optional.of(open(account, table, purpose, /* anyOrder= */ false, limit, slot));
     } catch (UnsupportedException e) {
       return Optional.empty();
     } catch (MissingServiceException e) {
@@ -217,7 +228,8 @@ public final class SnapshotSource {
         new LogicalCopy(backends, budget, table),
         table.instance(),
         "logical " + purpose,
-        true);
+        true,
+        AgeLimit.NONE);
   }
 
   private OpenSnapshot track(
@@ -225,7 +237,8 @@ public final class SnapshotSource {
       TableSnapshot opened,
       String instance,
       String purpose,
-      boolean anyOrder) {
+      boolean anyOrder,
+      AgeLimit limit) {
     // Only the snapshot's own definition is of the same instant as its items.
     if (TableSnapshots.definition(opened.table()).isIncompleteCopy()) {
       opened.close();
@@ -233,7 +246,7 @@ public final class SnapshotSource {
     }
     long id = ids.incrementAndGet();
     OpenSnapshot snapshot =
-        new OpenSnapshot(engine, opened, anyOrder, clock.instant(), () -> open.remove(id));
+        new OpenSnapshot(engine, opened, anyOrder, limit, clock, () -> open.remove(id));
     open.put(
         id,
         new Listed(

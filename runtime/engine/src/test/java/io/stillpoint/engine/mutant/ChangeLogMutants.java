@@ -59,6 +59,14 @@ final class ChangeLogMutants {
                 "does not fence other sequencers", LOG + "fencesSequencerThatPaused", "DDB-6/once")
             .edit("changelog/HeadLocator.java", "head.expectation()", "Expectation.any()"),
         Mutant.ofEngine(
+                "trims the records of a disabled stream at once",
+                LOG + "keepsRecordsOfDisabledStreamForOneDay",
+                "SNAP-9/disabled")
+            .edit(
+                "changelog/Sequencer.java",
+                "settings.readableStreams(clock.instant()).isEmpty()",
+                "true"),
+        Mutant.ofEngine(
                 "trims unarchived records", LOG + "keepsUnarchivedRecords", "DDB-6/unarchived")
             .edit("changelog/Sequencer.java", "log.settings().hasRecovery()", "false"),
         Mutant.ofEngine(

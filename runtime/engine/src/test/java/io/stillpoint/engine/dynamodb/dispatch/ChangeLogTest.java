@@ -433,6 +433,16 @@ class ChangeLogTest {
   }
 
   @Test
+  @Tag("SNAP-9")
+  void keepsRecordsOfDisabledStreamForOneDay() {
+    put("a", 1);
+    sequencer.catchUp(log, deadline());
+    configure(log.settings().withStreamDisabled(Instant.now()));
+    clockOffset = Duration.ofHours(23);
+    assertFalse(sequencer.trim(log), "[SNAP-9/disabled]");
+  }
+
+  @Test
   void keepsUnarchivedRecords() {
     configure(log.settings().withRecovery(1, Instant.now()));
     put("a", 1);
