@@ -51,7 +51,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link FileExports} (SNAP-9). A short export reads a snapshot. For a long one, a
+ * Implements {@link FileExports} (SNAP-10). A short export reads a snapshot. For a long one, a
  * {@linkplain BackupJob#isStagedExport job} on any server copies the table to the backup store
  * through the change log, and this server then writes the file from that copy.
  */

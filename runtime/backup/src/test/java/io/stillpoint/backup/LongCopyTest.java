@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the choice between a snapshot and the change log, for backups and exports. */
-@Tag("SNAP-9")
+@Tag("SNAP-10")
 class LongCopyTest extends BackupFixture {
   private static final int ITEMS = 200;
   private static final Duration BEYOND_LIMIT = Duration.ofSeconds(121);
@@ -93,7 +93,8 @@ class LongCopyTest extends BackupFixture {
   }
 
   private void assertBackupUsed(Consistency expected) {
-    assertEquals(Optional.of(expected), server.backups.list().get(0).consistency(), "[SNAP-9/way]");
+    assertEquals(
+        Optional.of(expected), server.backups.list().get(0).consistency(), "[SNAP-10/way]");
   }
 
   private LogHead head() {

@@ -27,7 +27,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /** Exports a table during transfers, for longer than a snapshot may live, with a small heap. */
-@Tag("SNAP-9")
+@Tag("SNAP-10")
 class LongExportIT {
   private static final String TABLE = "accounts";
   private static final String PADDING = "x".repeat(350_000);

@@ -45,7 +45,7 @@ final class BackupMutants {
         Mutant.ofEngine(
                 "reads a snapshot beyond its age limit",
                 TESTS + "LongCopyTest#backupBeginsAnewOnceItsSnapshotIsTooOld",
-                "SNAP-9/way")
+                "SNAP-10/way")
             .edit("snapshot/OpenSnapshot.java", "limit.isExceededBy(age())", "false"),
         Mutant.ofEngine(
                 "trims a pinned log",

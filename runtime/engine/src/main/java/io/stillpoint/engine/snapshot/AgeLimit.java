@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * How long a snapshot may be read. An old snapshot slows the writers of all tables on PostgreSQL,
- * and makes the write-ahead log grow on SQLite, so whoever opens one must choose a limit (SNAP-9).
+ * and makes the write-ahead log grow on SQLite, so whoever opens one must choose a limit (SNAP-10).
  *
  * @param age zero for no limit
  */

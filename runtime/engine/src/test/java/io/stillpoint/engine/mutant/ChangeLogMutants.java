@@ -61,7 +61,7 @@ final class ChangeLogMutants {
         Mutant.ofEngine(
                 "trims the records of a disabled stream at once",
                 LOG + "keepsRecordsOfDisabledStreamForOneDay",
-                "SNAP-9/disabled")
+                "SNAP-10/disabled")
             .edit(
                 "changelog/Sequencer.java",
                 "settings.readableStreams(clock.instant()).isEmpty()",

@@ -433,13 +433,13 @@ class ChangeLogTest {
   }
 
   @Test
-  @Tag("SNAP-9")
+  @Tag("SNAP-10")
   void keepsRecordsOfDisabledStreamForOneDay() {
     put("a", 1);
     sequencer.catchUp(log, deadline());
     configure(log.settings().withStreamDisabled(Instant.now()));
     clockOffset = Duration.ofHours(23);
-    assertFalse(sequencer.trim(log), "[SNAP-9/disabled]");
+    assertFalse(sequencer.trim(log), "[SNAP-10/disabled]");
   }
 
   @Test
