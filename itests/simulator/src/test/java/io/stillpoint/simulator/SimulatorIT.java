@@ -83,6 +83,9 @@ class SimulatorIT {
     assertPasses(FIXED_SEEDS, "--report");
     // Few seeds start a migration, so chance decides whether any of them aborts it.
     assertPasses("1-4", "--steps=MIGRATE:1,MIGRATION_ABORT:1,MIGRATE:2,WAIT:1,MIGRATION_ABORT:2");
+    // Nor do many lose a deployment between the archives of a transaction's tables.
+    assertPasses(
+        "1-6", "--steps=RESTORE_GROUP:1,TRANSACT_ACROSS:3,LOST_DEPLOYMENT:1,TRANSACT_ACROSS:4");
   }
 
   @Test

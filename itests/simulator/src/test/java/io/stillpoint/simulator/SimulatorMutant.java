@@ -53,6 +53,19 @@ enum SimulatorMutant {
       new Mutant.Edit(
           "backup/recovery/SourceSelector.java", "if (successors.isEmpty())", "if (true)")),
 
+  /** A recovery restores each table to its own latest state, although its plan names a cut. */
+  SEPARATE_ENDS(
+      List.of(Fault.LOST_DEPLOYMENT),
+      new Mutant.Edit(
+          "backup/recovery/TableRecovery.java",
+          "window.source(shared.cut())",
+          "window.source(window.latest())")),
+
+  /** A cut keeps a transaction that one of its tables' archives lacks. */
+  INCOMPLETE_BATCH(
+      List.of(Action.RESTORE_GROUP, Action.TRANSACT_ACROSS),
+      new Mutant.Edit("backup/continuous/CutCheck.java", "!lacking.isEmpty()", "false")),
+
   /** A server overlooks the writes of the others, and calls their tables' archives current. */
   UNNOTICED_WRITES(
       new Mutant.Edit(

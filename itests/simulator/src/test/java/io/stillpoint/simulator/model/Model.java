@@ -73,6 +73,12 @@ public final class Model {
   /** Every table that has served, including the deleted ones. */
   public final List<LiveTable> allTables = new ArrayList<>();
 
+  /** The transactions that span tables. */
+  public final List<Transaction> transactions = new ArrayList<>();
+
+  /** Whether the run began in the format of 0.1.0, whose archives allow no exact cut. */
+  public boolean beganInOriginalFormat;
+
   public record StartedBackup(LiveTable table, Duration requested) {}
 
   /** A complete backup, with the items and settings that a restore must give. */
@@ -90,8 +96,25 @@ public final class Model {
     usedNames.add(name);
   }
 
-  public boolean wasUsed(TableName name) {
-    return usedNames.contains(name);
+  /** Returns the names that tables have had, and that are free now. */
+  public List<TableName> formerNames() {
+    return usedNames.stream().distinct().filter(name -> !tables.containsKey(name)).toList();
+  }
+
+  /** Returns whether transactions may have tied a table to others, so that it cannot move alone. */
+  public boolean mayBeTied(TableName name) {
+    return transactions.stream()
+        .flatMap(transaction -> transaction.keys().keySet().stream())
+        .anyMatch(table -> table.name.equals(name));
+  }
+
+  /** Checks the copies of some tables that a server has called one cut. */
+  public void checkCut(Map<LiveTable, Items> copies, boolean exact) {
+    Violation.require(
+        exact || beganInOriginalFormat, Violation.Rule.COPY, "A cut is only approximate");
+    if (exact) {
+      transactions.forEach(transaction -> transaction.requireNotSplit(copies));
+    }
   }
 
   public boolean wasReused(TableName name) {

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 public enum Action implements StepKind {
   WRITE(Actor.CLIENT, 10, on -> on.withTable(on.clients()::write)),
   TRANSACT(Actor.CLIENT, 4, on -> on.withTable(on.clients()::transact)),
+  /** Is generated only before a loss, because the tables can then no longer be swapped singly. */
+  TRANSACT_ACROSS(Actor.CLIENT, 0, on -> on.clients().transactAcrossTables()),
   PUT_EXPIRING(Actor.CLIENT, 1, on -> on.withTable(on.clients()::putExpiring)),
   GET(Actor.CLIENT, 2, on -> on.withTable(on.clients()::get)),
   SCAN(
@@ -58,6 +60,13 @@ public enum Action implements StepKind {
   RESTORE_BACKUP(Actor.OPERATOR, 2, on -> on.backups().restoreAnyBackup()),
   RESTORE_LATEST(Actor.OPERATOR, 2, on -> restoreArchive(on, on.backups()::restoreLatest)),
   RESTORE_TO_TIME(Actor.OPERATOR, 2, on -> restoreArchive(on, on.backups()::restoreToAnyTime)),
+  RESTORE_GROUP(
+      Actor.OPERATOR,
+      2,
+      on ->
+          on.withTable(
+              table -> table.restorableFrom.isPresent(),
+              table -> new GroupRestores(on, table.name.account()).run())),
   RESTORE_ALL(Actor.OPERATOR, 1, on -> on.backups().restoreDeletedTables()),
   MIGRATE(
       Actor.OPERATOR,
@@ -144,7 +153,13 @@ public enum Action implements StepKind {
   /** Returns whether its command is rare, or follows preparations that use up the armed faults. */
   boolean needsOwnFaults() {
     return switch (this) {
-      case RECREATE_TABLE, SWAP_ABORT, DELETE_BACKUP, MIGRATION_FINISH, MIGRATION_ABORT -> true;
+      case RECREATE_TABLE,
+          SWAP_ABORT,
+          DELETE_BACKUP,
+          MIGRATION_FINISH,
+          MIGRATION_ABORT,
+          RESTORE_GROUP ->
+          true;
       default -> false;
     };
   }

@@ -26,10 +26,10 @@ import java.util.function.Function;
 /** Backs tables up and restores them, and tells the model what each restore must give. */
 record BackupCommands(Simulation simulation, Site site) {
   /** "Latest" is refused for an archive that trails by a minute. */
-  private static final Duration MAX_LAG = Duration.ofSeconds(70);
+  static final Duration MAX_LAG = Duration.ofSeconds(70);
 
   /** Restore times are given in milliseconds. */
-  private static final Duration PRECISION = Duration.ofMillis(2);
+  static final Duration PRECISION = Duration.ofMillis(2);
 
   Reply<String> backUp(LiveTable table) {
     return backUp(table, 0);
@@ -259,11 +259,7 @@ record BackupCommands(Simulation simulation, Site site) {
               () -> site.call(DisasterRecovery.class, recovery -> recovery.start(request)));
       List<DisasterRecovery.TableStep> steps =
           reply.succeeded() ? reply.value().tables() : List.of();
-      simulation
-          .freeNames()
-          .filter(site.model::wasUsed)
-          .toList()
-          .forEach(name -> expectEarlierTable(name, steps));
+      site.model.formerNames().forEach(name -> expectEarlierTable(name, steps));
     }
   }
 

@@ -8,11 +8,13 @@ import io.stillpoint.simulator.model.PagedRead;
 import io.stillpoint.simulator.model.Setting;
 import io.stillpoint.simulator.model.TableName;
 import io.stillpoint.simulator.model.TableVersions;
+import io.stillpoint.simulator.model.Transaction;
 import io.stillpoint.simulator.model.Violation;
 import io.stillpoint.simulator.model.Violation.Rule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,6 +88,51 @@ record Clients(Simulation simulation, Site site) {
         () -> sendTransaction(table, actions));
   }
 
+  /** Sends transactions for some seconds, to tables that are known to share an instance. */
+  void transactAcrossTables() {
+    List<List<LiveTable>> groups =
+        site.model.liveTables().stream()
+            .map(this::tablesBeside)
+            .filter(tables -> tables.size() > 1)
+            .toList();
+    if (groups.isEmpty()) {
+      return;
+    }
+    if (simulation.oneIn(2)) {
+      // These give a transaction different times in the logs of its tables.
+      List<Fault> skews = List.of(Fault.CLOCK_BEHIND, Fault.CLOCK_AHEAD, Fault.PAUSE);
+      simulation.faults.arm(simulation.pick(skews).orElseThrow());
+    }
+    List<LiveTable> tables = simulation.pick(groups).orElseThrow();
+    for (int left = simulation.random().nextInt(1, 10); left > 0; left--) {
+      simulation.sleep(Duration.ofMillis(simulation.random().nextInt(600)));
+      transactAcross(tables);
+    }
+  }
+
+  /** Returns the tables with which one can share a transaction, including itself. */
+  private List<LiveTable> tablesBeside(LiveTable table) {
+    return site.model.liveTables().stream()
+        .filter(other -> other.name.account().equals(table.name.account()))
+        .filter(other -> other.location.isPresent() && other.location.equals(table.location))
+        .toList();
+  }
+
+  private void transactAcross(List<LiveTable> tables) {
+    if (!tables.stream().allMatch(this::limitLines)) {
+      return;
+    }
+    long value = simulation.nextValue();
+    Map<LiveTable, Integer> keys = new LinkedHashMap<>();
+    tables.forEach(table -> keys.put(table, anyKey()));
+    List<String> actions = new ArrayList<>();
+    keys.forEach((table, key) -> actions.addAll(puts(table, Map.of(key, value))));
+    Duration sent = simulation.now();
+    Reply<JsonNode> reply = sendTransaction(tables.get(0), actions);
+    keys.forEach((table, key) -> record(table, items -> true, Map.of(key, value), sent, reply));
+    site.model.transactions.add(new Transaction(keys, value, sent, reply.succeeded()));
+  }
+
   /** Puts up to so many items in a transaction. */
   Reply<JsonNode> fill(LiveTable table, int count) {
     Map<Integer, Long> changes = newValues(count);
@@ -122,11 +169,26 @@ record Clients(Simulation simulation, Site site) {
       Predicate<Items> condition,
       Map<Integer, Long> changes,
       Supplier<Reply<JsonNode>> request) {
-    if (table.versions.current().size() > MAX_LINES && !scan(table).succeeded()) {
+    if (!limitLines(table)) {
       return Reply.failed(Reply.Outcome.NOT_SENT, "");
     }
     Duration sent = simulation.now();
     Reply<JsonNode> reply = request.get();
+    record(table, condition, changes, sent, reply);
+    return reply;
+  }
+
+  /** Reads a table whose history has too many lines, and returns false if that fails. */
+  private boolean limitLines(LiveTable table) {
+    return table.versions.current().size() <= MAX_LINES || scan(table).succeeded();
+  }
+
+  private void record(
+      LiveTable table,
+      Predicate<Items> condition,
+      Map<Integer, Long> changes,
+      Duration sent,
+      Reply<?> reply) {
     simulation.log("write %s to %s: %s", changes, table, reply);
     var write = new TableVersions.Write(condition, changes, sent, simulation.now());
     if (reply.succeeded()) {
@@ -138,7 +200,6 @@ record Clients(Simulation simulation, Site site) {
     } else {
       requireNotRejected(table, reply);
     }
-    return reply;
   }
 
   private static void requireNotRejected(LiveTable table, Reply<?> reply) {

@@ -29,6 +29,7 @@ final class DamageRecovery {
   private final Damage damage;
   private final Operator operator;
   private List<TableStep> plan = List.of();
+  private Optional<PromisedCut> cut = Optional.empty();
   private Map<String, String> savedTriggers = Map.of();
 
   DamageRecovery(Simulation simulation, Damage damage) {
@@ -72,10 +73,9 @@ final class DamageRecovery {
     var unnamed = new DisasterRecovery.Request(null, null, null, includeDeleted);
     boolean needsName =
         !site.call(DisasterRecovery.class, recovery -> recovery.plan(unnamed)).succeeded();
-    var request =
-        needsName
-            ? new DisasterRecovery.Request(deploymentId, null, null, includeDeleted)
-            : unnamed;
+    var named = new DisasterRecovery.Request(deploymentId, null, null, includeDeleted);
+    cut = Optional.of(PromisedCut.choose(simulation, needsName ? named : unnamed));
+    DisasterRecovery.Request request = cut.get().request();
     tryDuringFault(() -> startRestores(request));
     DisasterRecovery.Plan started = startRestores(request).require();
     plan = started.tables();
@@ -177,6 +177,7 @@ final class DamageRecovery {
     listed.stream()
         .filter(name -> !model.tables.containsKey(name))
         .forEach(name -> model.add(name, adopt(name, ExpectedItems.NONE, Map.of())));
+    cut.ifPresent(promised -> promised.check(before, model));
   }
 
   /** Returns whether the plan has promised to resume a table's TTL. */
@@ -292,6 +293,7 @@ final class DamageRecovery {
     return restored && hasSettledSince(table.since)
         ? Stream.concat(table.archived.stream(), table.backedUp.stream())
             .max(Comparator.naturalOrder())
+            .map(saved -> cut.orElseThrow().keptUntil(table, saved))
         : Optional.empty();
   }
 

@@ -11,6 +11,7 @@ import io.stillpoint.simulator.world.Network.Failure;
 import io.stillpoint.simulator.world.Server;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +55,9 @@ final class Faults {
 
   /** The sum of all steps that have put a clock behind. */
   private Duration totalSetback = Duration.ZERO;
+
+  /** The sum of all steps that have put a clock ahead. */
+  private Duration totalAdvance = Duration.ZERO;
 
   /** Has its own random numbers, so that the removal of other steps does not change it. */
   private record Armed(Fault fault, long atCall, SplittableRandom random) {
@@ -183,6 +187,8 @@ final class Faults {
     firstWrongClock = Optional.of(firstWrongClock.orElse(simulation.now()));
     if (error.isNegative()) {
       totalSetback = totalSetback.plus(error.abs());
+    } else {
+      totalAdvance = totalAdvance.plus(error);
     }
     servers.forEach(server -> server.shiftClock(error));
     begin(
@@ -341,6 +347,14 @@ final class Faults {
     return firstWrongClock
         .filter(first -> first.minus(totalSetback).compareTo(time) <= 0)
         .isPresent();
+  }
+
+  /** Returns the first true time at which any clock may have shown a time. */
+  Duration earliestTimeShownAs(Duration shown) {
+    return firstWrongClock
+        .filter(first -> first.compareTo(shown) < 0)
+        .map(first -> Collections.max(List.of(first, shown.minus(totalAdvance))))
+        .orElse(shown);
   }
 
   boolean hadWrongClock() {

@@ -50,7 +50,12 @@ public record Plan(long seed, List<Step> steps) {
     List<Action> sequels = List.of();
     for (int round = 0; round < ROUNDS; round++) {
       if (random.nextBoolean()) {
-        steps.add(draw(faults, random));
+        Step fault = draw(faults, random);
+        if (fault.kind() == Fault.LOST_DEPLOYMENT || fault.kind() == Fault.LOST_INSTANCE) {
+          // Leaves archives that end in the middle of transactions.
+          steps.add(new Step(Action.TRANSACT_ACROSS, fault.seed()));
+        }
+        steps.add(fault);
         if (random.nextInt(3) == 0) {
           steps.add(new Step(Action.WRITE_BEFORE_FAULT, random.nextInt(STEP_SEEDS)));
         }

@@ -34,6 +34,10 @@ import java.util.stream.Stream;
  */
 public final class Simulation {
   private static final List<String> NAMES = List.of("Music", "Orders", "Users", "Events", "Carts");
+
+  /** Two of the names whose tables begin on the same instance. */
+  private static final List<String> NEIGHBORS = List.of("Music", "Users");
+
   private static final TableName SOURCE_TABLE = new TableName(TableName.ACCOUNTS.get(0), "Legacy");
   private static final List<Duration> LEAPS =
       List.of(Duration.ofHours(2), Duration.ofHours(25), Duration.ofDays(9));
@@ -127,9 +131,18 @@ public final class Simulation {
         site ->
             new TableCommands(this, site)
                 .createWithData(SOURCE_TABLE, setting -> setting == Setting.STREAM || oneIn(2)));
-    names
-        .subList(0, random.nextInt(1, 3))
-        .forEach(name -> tables().createWithData(name, setting -> !oneIn(3)));
+    if (plan.hasInOrder(List.of(Action.TRANSACT_ACROSS)) && oneIn(2)) {
+      NEIGHBORS.forEach(
+          name ->
+              tables()
+                  .createWithData(
+                      new TableName(TableName.ACCOUNTS.get(0), name),
+                      setting -> setting == Setting.RECOVERY || !oneIn(3)));
+    } else {
+      names
+          .subList(0, random.nextInt(1, 3))
+          .forEach(name -> tables().createWithData(name, setting -> !oneIn(3)));
+    }
     settle();
     plan.steps().forEach(this::perform);
     random = new SplittableRandom(plan.seed());
@@ -209,7 +222,9 @@ public final class Simulation {
     }
     int expectedBackups = target.model.backups.size() + target.model.startedBackups.size();
     awaitBackups();
-    withTable(table -> table.instances.size() == 1, table -> tables().swap(table).require());
+    withTable(
+        table -> table.instances.size() == 1 && !target.model.mayBeTied(table.name),
+        table -> tables().swap(table).require());
     pick(target.model.backups)
         .ifPresent(
             backup -> {
@@ -331,7 +346,7 @@ public final class Simulation {
     return pick(freeNames().filter(name -> name.account().equals(account)).toList());
   }
 
-  Stream<TableName> freeNames() {
+  private Stream<TableName> freeNames() {
     return names.stream().filter(name -> !target.model.tables.containsKey(name));
   }
 

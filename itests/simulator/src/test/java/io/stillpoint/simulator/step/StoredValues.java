@@ -31,6 +31,7 @@ record StoredValues(Simulation simulation, Site site) {
     site.deployment.servers().forEach(Server::replace);
     simulation.sleep(Duration.ofSeconds(10));
     site.model.upgrade = Upgrade.OPEN;
+    site.model.beganInOriginalFormat = true;
   }
 
   private static String identity(DataFormat format) {
