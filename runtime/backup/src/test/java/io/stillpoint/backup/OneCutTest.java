@@ -179,6 +179,25 @@ class OneCutTest extends DeploymentsFixture {
   }
 
   @Test
+  void joinsTheCutOfTablesThatItsOwnStateAlreadyLists() {
+    Instant time = addToAllAndWait();
+    addToAll();
+    TABLES.forEach(table -> delete(server, table));
+    server.saver.run();
+    recover(server, DELETED.with(new Timing(time, Set.of())));
+    server.client.ok(
+        "UpdateContinuousBackups",
+        "{'TableName':'Beta','PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':false}}");
+    delete(server, "Beta");
+    server.saver.run();
+    String archive = server.recovery.archives(ACCOUNT, "Beta").get(0).id();
+
+    recover(server, new Request(null, null, null, true, Set.of(archive)));
+
+    assertTotals("1 1 1", "");
+  }
+
+  @Test
   void restoresNothingUntilTheOperatorLeavesOutDamagedArchive() throws IOException {
     addToAll();
     saveAndLose(server);

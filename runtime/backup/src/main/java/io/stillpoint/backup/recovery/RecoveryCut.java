@@ -60,6 +60,7 @@ final class RecoveryCut {
   private final Timing timing;
   private final Instant now;
   private final List<Member> members = new ArrayList<>();
+  private final List<Instant> earlierCuts = new ArrayList<>();
   private final Map<TableName, Part> parts = new HashMap<>();
   private Optional<CutSummary> summary = Optional.empty();
 
@@ -72,11 +73,13 @@ final class RecoveryCut {
     timing = request.timing();
     now = service.now();
     for (String name : timing.separately()) {
-      if (tables.stream().noneMatch(table -> selects(name, table.name()))) {
+      if (!name.equals(Timing.ALL)
+          && tables.stream().noneMatch(table -> selects(name, table.name()))) {
         throw new AdminException("The plan has no table '" + name + "' to restore separately.");
       }
     }
     for (TableRecovery table : tables) {
+      table.earlierCut().ifPresent(earlierCuts::add);
       if (timing.separately().stream().noneMatch(name -> selects(name, table.name()))) {
         table
             .archive()
@@ -136,6 +139,9 @@ final class RecoveryCut {
     List<Instant> limits =
         new ArrayList<>(members.stream().filter(Member::limitsCut).map(Member::end).toList());
     limits.add(Optional.ofNullable(timing.time()).orElse(Instant.MAX));
+    Instant limit = Collections.min(limits);
+    // A cut that is much older is that of another disaster.
+    earlierCuts.stream().filter(limit.minus(Cut.MAX_LOSS)::isBefore).forEach(limits::add);
     return Collections.min(limits);
   }
 

@@ -74,6 +74,8 @@ final class TableRecovery {
   /** The archive with which the table can take part in a cut. */
   private Optional<RecoveryWindow> archive = Optional.empty();
 
+  private Optional<Instant> earlierCut = Optional.empty();
+
   /** What the table needs if it is restored to its own latest state. */
   private final TableStep alone;
 
@@ -97,6 +99,11 @@ final class TableRecovery {
   Optional<Instant> restoredTime() {
     boolean started = alone.action() == Action.RESTORING || alone.action() == Action.RESTORED;
     return Optional.ofNullable(started ? alone.time() : null);
+  }
+
+  /** Returns the time to which a table that no longer counts as lost was once recovered. */
+  Optional<Instant> earlierCut() {
+    return earlierCut;
   }
 
   /** Returns what remains to do, after starting the restore if the mode allows it. */
@@ -128,6 +135,13 @@ final class TableRecovery {
         && saved != null
         && existing.definition().id().equals(saved.id())) {
       // This deployment's own state lists a recovered table within seconds.
+      TableDefinition table = existing.definition();
+      earlierCut =
+          table
+              .setting(RestoreSummary.ORIGIN)
+              .flatMap(origin -> table.setting(RestoreSummary.SETTING))
+              .filter(summary -> summary.backupArn().isEmpty())
+              .map(RestoreSummary::time);
       return isBeingRecovered(existing)
           ? describeRecovered(existing)
           : step(Action.SKIP, "It has not been lost.");
