@@ -96,7 +96,7 @@ public final class BackupRestore extends JobCommand {
       names = "--suffix",
       paramLabel = "TEXT",
       description =
-          "With --tables or --all, and --time: what follows each name in the new table's.")
+          "With --tables or --all, and --time: append TEXT to each restored table's name.")
   @Nullable String suffix;
 
   @Option(
@@ -145,12 +145,12 @@ public final class BackupRestore extends JobCommand {
 
   private String restoreGroup() {
     if (suffix == null || time == null || source != null || all.selected != tables.isEmpty()) {
-      throw usageError("Specify --time and --suffix, with either --tables or --all.");
+      throw usageError("Specify --time and --suffix, with either --tables A,B or --all.");
     } else if (all.hasOptions()
         || !sources.isEmpty()
         || sourceStore.resolve(invoker(), configurationService) != null) {
       throw usageError(
-          "--suffix allows neither --use, --source nor the options of a disaster recovery.");
+          "--suffix restores at once. Omit --yes, --use, --source and the other options of a disaster recovery.");
     }
     List<String> names = tables.stream().map(account::unqualify).toList();
     Group group =

@@ -73,8 +73,9 @@ final class RestoreAll {
   @Option(
       names = "--separately",
       paramLabel = "TABLE",
+      split = ",",
       description =
-          "With --all: restore this table, or 'all', to its own latest state, which can split transactions; may be repeated.")
+          "With --all: restore these tables, or 'all', to their own latest states, which can split transactions.")
   List<String> separately = new ArrayList<>();
 
   boolean hasOptions() {
@@ -98,6 +99,8 @@ final class RestoreAll {
     if (masterKey != null && !masterKey.isAbsolute()) {
       throw CommandException.usageError(
           "Give the absolute path of the master key: the server reads it.");
+    } else if (time != null && separately.contains(DisasterRecovery.Timing.ALL)) {
+      throw CommandException.usageError("Specify either --time or --separately all.");
     } else if (resumeTtl && command.noWait) {
       throw CommandException.usageError(
           "TTL can resume only once the restores have ended. Omit --no-wait or --resume-ttl.");
@@ -108,8 +111,8 @@ final class RestoreAll {
 
     var timing = new DisasterRecovery.Timing(time, Set.copyOf(separately));
     var request =
-        new DisasterRecovery.Request(
-            deployment, instance, masterKey, deleted, sources, from, timing);
+        new DisasterRecovery.Request(deployment, instance, masterKey, deleted, sources, from)
+            .with(timing);
     FullRestore restore = new FullRestore(require(service), request, declare, target);
     Report report = restore.report();
     if (!confirmed) {

@@ -110,7 +110,8 @@ record BackupJobKind(
   public JobDescription describe(JobReport report) {
     BackupJob job = BackupJob.of(report.job());
     JobState state = stateOf(job.kind(), report);
-    return new JobDescription(job.kind().label(), titleOf(job.kind()), state)
+    String title = job.isStagedExport() ? "Copy for an export to a file" : titleOf(job.kind());
+    return new JobDescription(job.kind().label(), title, state)
         .progress(progressOf(report, state), report.bytes())
         // A row that was copied in the database has the ID of its original in the payload.
         .id(report.job().id().replaceFirst("^" + queueId(""), ""))

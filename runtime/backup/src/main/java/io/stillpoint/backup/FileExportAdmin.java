@@ -107,25 +107,25 @@ public final class FileExportAdmin implements FileExports {
     }
 
     ExportSummary run() throws IOException {
-      Optional<LocatedTable> found = context.locateServing(request.account(), request.table());
-      if (found.isEmpty()) {
-        // The snapshot reports what is wrong with the table.
-        return writeSnapshot(AgeLimit.NONE).orElseThrow();
-      }
-      LocatedTable table = found.get();
       AgeLimit limit;
       try {
         limit = context.ageLimit();
       } catch (BackupException invalidSettings) {
         return keepSnapshot(Throwables.message(invalidSettings));
       }
+      Optional<LocatedTable> found = context.locateServing(request.account(), request.table());
+      if (found.isEmpty()) {
+        // The snapshot reports what is wrong with the table.
+        return writeSnapshot(limit).orElseThrow(() -> failure("It has just changed. Try again."));
+      }
+      LocatedTable table = found.get();
       if (!limit.isTooShortFor(context.host().estimateItems(table), request.itemsPerSecond())) {
         try {
           Optional<ExportSummary> written = writeSnapshot(limit);
           if (written.isPresent()) {
             return written.get();
           }
-          LOG.info("The export of '{}' begins anew: its snapshot is too old.", request.table());
+          LOG.info("The export of '{}' starts again: its snapshot is too old.", request.table());
         } catch (MissingServiceException | UnsupportedException e) {
           LOG.debug("The export of '{}' has no snapshot: {}", request.table(), e.getMessage());
         }
@@ -156,7 +156,7 @@ public final class FileExportAdmin implements FileExports {
               .definition();
       if (!LogPins.canPin(table)) {
         return keepSnapshot("The table is being migrated.");
-      } else if (!format.current().includes(DataFormat.CHECKSUMS)) {
+      } else if (!format.current().includes(DataFormat.BATCH_TABLES)) {
         // A server of 0.1.0 would take the job for an export of the API.
         return keepSnapshot("It needs upgrade:finalize.");
       }

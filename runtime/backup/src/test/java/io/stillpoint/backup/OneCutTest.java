@@ -14,7 +14,9 @@ import io.stillpoint.backup.admin.DisasterRecovery.GroupRequest;
 import io.stillpoint.backup.admin.DisasterRecovery.Plan;
 import io.stillpoint.backup.admin.DisasterRecovery.Request;
 import io.stillpoint.backup.admin.DisasterRecovery.Timing;
+import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.DataFormat;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -102,6 +105,13 @@ class OneCutTest extends DeploymentsFixture {
     assertEquals(expected, totals, "[BKP-15/totals]");
   }
 
+  private void disableRecovery(String table) {
+    server.client.ok(
+        "UpdateContinuousBackups",
+        "{'TableName':'%s','PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':false}}"
+            .formatted(table));
+  }
+
   private static List<String> inCut(Plan plan) {
     return plan.tables().stream()
         .filter(step -> step.leftOutMillis() != null)
@@ -130,6 +140,18 @@ class OneCutTest extends DeploymentsFixture {
   }
 
   @Test
+  void takesTheSecondsThatItLeftOutForNoLaterData() throws IOException {
+    loseWithGammaBehind(Duration.ofSeconds(20));
+    var source = new SourceStore(folder.resolve("store").toString(), Map.of());
+    server = start("staging", TestBackend.inMemory(), Map.of());
+
+    Plan done = recover(server, new Request(null, null, null, false, Set.of(), source));
+
+    assertEquals(TABLES, inCut(done));
+    assertFalse(done.toString().contains("later data"), done::toString);
+  }
+
+  @Test
   void recoversEachTableToItsOwnEndOnRequest() throws IOException {
     loseWithGammaBehind(Duration.ZERO);
 
@@ -155,11 +177,29 @@ class OneCutTest extends DeploymentsFixture {
   void acceptsTheLossIfTheOperatorGivesTime() throws IOException {
     loseWithGammaBehind(Duration.ofMinutes(5));
 
-    Request tooEarly = ALL.with(new Timing(Instant.EPOCH, Set.of()));
-    assertActions("Alpha=BLOCKED Beta=BLOCKED Gamma=BLOCKED", recover(server, tooEarly));
-    Request accepted = ALL.with(new Timing(server.service.now(), Set.of()));
+    for (Instant time : List.of(Instant.EPOCH, server.service.now())) {
+      Plan plan = recover(server, ALL.with(new Timing(time, Set.of())));
+      assertActions("Alpha=BLOCKED Beta=BLOCKED Gamma=BLOCKED", plan);
+    }
+    Instant end = server.recovery.archives(ACCOUNT, "Gamma").get(0).latest();
+    Request accepted = ALL.with(new Timing(end, Set.of()));
     assertActions("Alpha=RESTORED Beta=RESTORED Gamma=RESTORED", recover(server, accepted));
     assertTotals("1 1 1", "");
+  }
+
+  @Test
+  void asksBeforeItRestoresBackupOfLaterTime() {
+    Instant time = addToAllAndWait();
+    createAndBackUp(server, "Plain", 1);
+    saveAndLose(server);
+    server = start("next");
+
+    assertActions(
+        "Alpha=RESTORE Beta=RESTORE Gamma=RESTORE Plain=BLOCKED",
+        server.recovery.plan(ALL.with(new Timing(time, Set.of()))));
+    assertActions(
+        "Alpha=RESTORE Beta=RESTORE Gamma=RESTORE Plain=RESTORE",
+        server.recovery.plan(ALL.with(new Timing(time, Set.of("Plain")))));
   }
 
   @Test
@@ -185,9 +225,7 @@ class OneCutTest extends DeploymentsFixture {
     TABLES.forEach(table -> delete(server, table));
     server.saver.run();
     recover(server, DELETED.with(new Timing(time, Set.of())));
-    server.client.ok(
-        "UpdateContinuousBackups",
-        "{'TableName':'Beta','PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':false}}");
+    disableRecovery("Beta");
     delete(server, "Beta");
     server.saver.run();
     String archive = server.recovery.archives(ACCOUNT, "Beta").get(0).id();
@@ -249,10 +287,27 @@ class OneCutTest extends DeploymentsFixture {
 
     AdminException refusal = assertThrows(AdminException.class, () -> restoreGroup(TABLES, null));
 
-    assertContains("finish its restore with the time " + cut, refusal.getMessage());
+    assertContains("is a copy as of " + cut, refusal.getMessage());
     assertFalse(server.engine.list("{}").contains("AlphaOld"));
     assertEquals(1, restoreGroup(TABLES, cut).jobs().size());
     assertTotals("1 1 1", "Old");
+  }
+
+  @Test
+  void omitsTableWhoseRecoveryWasDisabled() {
+    Instant time = addToAll();
+    disableRecovery("Beta");
+
+    assertEquals(List.of("Beta"), restoreGroup(List.of(), time).omitted());
+  }
+
+  @Test
+  void takesNoTableThatWasRestoredAloneForPartOfTheCut() {
+    Instant time = addToAll();
+    String job = server.recovery.restoreToTime(ACCOUNT, "Alpha", time, null, "AlphaOld", null);
+    server.expect(job, "COMPLETED");
+
+    assertThrows(AdminException.class, () -> restoreGroup(TABLES, time));
   }
 
   @Test

@@ -45,13 +45,14 @@ record PromisedCut(Simulation simulation, Request request, DisasterRecovery.Plan
             .filter(step -> step.sourceKind() == DisasterRecovery.SourceKind.ARCHIVE)
             .toList();
     Instant newest = Collections.max(archives.stream().map(TableStep::time).toList());
+    Instant oldest = Collections.min(archives.stream().map(TableStep::time).toList());
     Set<String> lagging =
         archives.stream()
             .filter(step -> step.time().plus(MAX_LOSS).isBefore(newest))
             .map(step -> step.account() + "/" + step.table())
             .collect(Collectors.toSet());
     PromisedCut chosen =
-        latest.with(simulation.oneIn(2) ? new Timing(newest, Set.of()) : new Timing(null, lagging));
+        latest.with(simulation.oneIn(2) ? new Timing(oldest, Set.of()) : new Timing(null, lagging));
     return chosen.restores().size() == separate.restores().size() ? chosen : separate;
   }
 

@@ -19,6 +19,7 @@ import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import java.time.Duration;
@@ -177,6 +178,12 @@ record Archive(
   @Override
   public Instant time() {
     return latest;
+  }
+
+  /** Disregards the seconds that a cut leaves out. */
+  @Override
+  public boolean isLaterThan(RestoreSummary recovered) {
+    return recovered.precedes(latest.minus(Cut.MAX_LOSS));
   }
 
   @Override

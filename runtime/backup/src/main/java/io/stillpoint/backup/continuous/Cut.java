@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A state of several tables that splits no transaction: that after the batches whose own timestamps
@@ -17,7 +18,7 @@ import java.util.List;
  *     Those are cut by the time of their log
  */
 public record Cut(Instant time, Instant horizon, boolean exact) {
-  /** How much of a table a cut may leave out, unless an operator has chosen its time. */
+  /** How far a cut may precede the requested time without the operator's consent. */
   public static final Duration MAX_LOSS = Duration.ofMinutes(1);
 
   /** The most by which a batch's times in the logs of its tables are assumed to differ. */
@@ -37,7 +38,7 @@ public record Cut(Instant time, Instant horizon, boolean exact) {
       return cut;
     }
     while (true) {
-      Cut checked = new CutCheck(archives, cut).run(store);
+      Cut checked = new CutCheck(store, archives, cut).run();
       if (checked.time().equals(cut.time()) || !archives.stream().allMatch(checked::isServedBy)) {
         return checked;
       }
@@ -65,12 +66,17 @@ public record Cut(Instant time, Instant horizon, boolean exact) {
   }
 
   /**
-   * Returns whether this cut leaves out more of an archive than anybody who asks for the latest
-   * state would expect. While a wrong clock has a log in the future, its time stands nearly still,
-   * so that a moment there can hold any number of writes.
+   * Returns whether this cut leaves out more of an archive than an operator would expect.
+   *
+   * @param requested the time that the operator has asked for, or null for the latest
    */
-  public boolean losesMuchOf(RecoveryWindow archive, Instant now) {
-    Instant kept = Collections.min(List.of(time, now));
-    return time.isBefore(archive.latest()) && kept.plus(MAX_LOSS).isBefore(archive.latest());
+  public boolean losesMuchOf(RecoveryWindow archive, @Nullable Instant requested, Instant now) {
+    Instant latest = archive.latest();
+    if (requested != null) {
+      return time.plus(MAX_LOSS).isBefore(Collections.min(List.of(requested, latest)));
+    }
+    // While a wrong clock has a log in the future, a moment there can hold any number of writes.
+    return time.isBefore(latest)
+        && Collections.min(List.of(time, now)).plus(MAX_LOSS).isBefore(latest);
   }
 }

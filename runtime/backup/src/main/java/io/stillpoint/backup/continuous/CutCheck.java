@@ -6,11 +6,15 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.format.entry.WriteTimes;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,9 +36,12 @@ final class CutCheck {
    */
   private record Incomplete(long time, Set<TableId> lacking) {}
 
-  private final List<RecoveryWindow> archives;
+  private final ReadableStore store;
+  private final Map<RecoveryWindow, Archive> archives = new LinkedHashMap<>();
   private final Set<TableId> tables;
   private final Cut proposed;
+
+  /** The proposed time. Like all times in a long here, it is in epoch microseconds. */
   private final long cut;
 
   /** A batch that the logs have only before this time may have its other parts in unread files. */
@@ -47,26 +54,52 @@ final class CutCheck {
   /** The earliest timestamp of the kept versions that the log has after the cut. */
   private final Map<Item, Long> keptLate = new HashMap<>();
 
+  /** The latest time of a cut to which nothing read so far objects. */
   private long lowered;
+
   private boolean exact = true;
 
-  CutCheck(List<RecoveryWindow> archives, Cut proposed) {
-    this.archives = archives;
+  CutCheck(ReadableStore store, List<RecoveryWindow> windows, Cut proposed) {
+    this.store = store;
     this.proposed = proposed;
-    tables = archives.stream().map(archive -> archive.table().id()).collect(Collectors.toSet());
+    for (RecoveryWindow window : windows) {
+      archives.put(
+          window,
+          Archive.load(store, window.folder())
+              .orElseThrow(
+                  () -> new BackupException("The archive " + window.folder() + " is gone.")));
+    }
+    tables = windows.stream().map(window -> window.table().id()).collect(Collectors.toSet());
     cut = WriteTimes.of(proposed.time());
-    judgedFrom = WriteTimes.of(proposed.time().minus(Cut.MAX_SPREAD));
-    readFrom = WriteTimes.of(proposed.time().minus(Cut.MAX_SPREAD.multipliedBy(2)));
     lowered = cut;
+    Instant from = firstDoubt(archives.values(), proposed.time().minus(Cut.MAX_SPREAD));
+    judgedFrom = WriteTimes.of(from);
+    readFrom = WriteTimes.of(from.minus(Cut.MAX_SPREAD));
+  }
+
+  /**
+   * Returns the time from which the archives may disagree. A branch that began after the usual time
+   * lacks what its rollback has lost, anywhere in the cycle that it has inherited.
+   */
+  private static Instant firstDoubt(Collection<Archive> archives, Instant usual) {
+    Instant allBegun =
+        Collections.max(archives.stream().map(archive -> archive.cycles().get(0).ready()).toList());
+    return archives.stream()
+        .filter(archive -> archive.branchedAfter(usual))
+        .map(branch -> branch.cycles().get(Math.max(0, branch.cycleAt(usual))))
+        .map(cycle -> Collections.max(List.of(Instant.ofEpochMilli(cycle.started()), allBegun)))
+        .filter(usual::isAfter)
+        .min(Instant::compareTo)
+        .orElse(usual);
   }
 
   /** Returns the proposed cut if it holds, or else an earlier one, which needs its own check. */
-  Cut run(ReadableStore store) {
+  Cut run() {
     List<LogFile> files = new ArrayList<>();
-    archives.forEach(archive -> files.addAll(listFiles(store, archive)));
+    archives.forEach((window, archive) -> files.addAll(listFiles(window, archive)));
     files.sort(Comparator.comparingLong(log -> log.file().time()));
     for (int i = files.size() - 1; i >= 0; i--) {
-      check(store, files.get(i));
+      check(files.get(i));
     }
     incomplete.forEach(
         (batch, state) -> {
@@ -80,10 +113,7 @@ final class CutCheck {
         exact || tables.size() == 1);
   }
 
-  private List<LogFile> listFiles(ReadableStore store, RecoveryWindow window) {
-    Archive archive =
-        Archive.load(store, window.folder())
-            .orElseThrow(() -> new BackupException("The archive " + window.folder() + " is gone."));
+  private List<LogFile> listFiles(RecoveryWindow window, Archive archive) {
     long end = WriteTimes.of(window.stable(proposed.horizon()));
     int cycle = Math.max(0, archive.cycleAt(WriteTimes.toInstant(readFrom)));
     List<ArchiveFile> files = archive.logFiles(store, cycle, end);
@@ -97,7 +127,7 @@ final class CutCheck {
         .toList();
   }
 
-  private void check(ReadableStore store, LogFile log) {
+  private void check(LogFile log) {
     List<ItemVersion> versions = log.file().read(store);
     for (int i = versions.size() - 1; i >= 0; i--) {
       ItemVersion version = versions.get(i);

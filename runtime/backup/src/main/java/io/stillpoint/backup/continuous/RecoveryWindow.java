@@ -1,5 +1,6 @@
 package io.stillpoint.backup.continuous;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import java.time.Instant;
@@ -55,6 +56,12 @@ public record RecoveryWindow(
   public String source(Cut cut) {
     ArchiveTime point = new ArchiveTime(stable(cut.time()), folder, stable(cut.horizon()));
     return ArchiveTime.CODEC.encode(point).utf8();
+  }
+
+  /** Returns whether a job's SOURCE parameter names this archive's part of any cut. */
+  public boolean isCutSource(String source) {
+    ArchiveTime point = ArchiveTime.CODEC.decode(Bytes.utf8(source));
+    return point.folder().equals(folder) && point.horizon() != null;
   }
 
   /** Limits a time to where no record can be added, so that a resumed job reads the same items. */

@@ -2,6 +2,7 @@ package io.stillpoint.backup.continuous;
 
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.Position;
+import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
 import java.time.Instant;
 import java.util.Comparator;
@@ -31,6 +32,11 @@ public sealed interface RestoreSource permits RestoreSource.Backup, Archive {
 
   /** Returns false for an archive whose first base copy is not complete. */
   boolean hasData();
+
+  /** Returns whether this source has grown since a table was recovered from it. */
+  default boolean isLaterThan(RestoreSummary recovered) {
+    return recovered.precedes(time());
+  }
 
   default long era() {
     return position().era();

@@ -1,7 +1,9 @@
 package io.stillpoint.backup.recovery;
 
+import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupJob;
+import io.stillpoint.backup.BackupQueue;
 import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.admin.DisasterRecovery.CutSummary;
 import io.stillpoint.backup.admin.DisasterRecovery.Group;
@@ -12,15 +14,18 @@ import io.stillpoint.backup.continuous.RecoveryWindow;
 import io.stillpoint.backup.request.BackupAdmin;
 import io.stillpoint.backup.request.BackupOperations;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.RestoreTableToPointInTime;
 import io.stillpoint.protocol.model.TableRef;
 import java.time.Instant;
@@ -34,7 +39,8 @@ import java.util.stream.Collectors;
 
 /**
  * Restores several tables to one {@link Cut} under new names, with an ordinary restore job for
- * each. A copy that an earlier call has begun is recognized by its source and time. Blocks.
+ * each. A copy that an earlier call has begun is recognized by its job, which is kept for two days.
+ * Blocks.
  */
 record GroupRestore(
     BackupService service,
@@ -61,7 +67,8 @@ record GroupRestore(
       tables
           .findIfPresent(TableRef.of(job.table().name()), newContext())
           .ifPresentOrElse(
-              copy -> jobFilling(copy, job.table()).ifPresent(jobs::add), () -> missing.add(job));
+              copy -> jobFilling(copy.definition(), archive, cut).ifPresent(jobs::add),
+              () -> missing.add(job));
     }
     missing.forEach(job -> jobs.add(operations.startRestore(job, request.instance()).id()));
     List<String> copies = sources.stream().map(this::copyOf).toList();
@@ -102,7 +109,27 @@ record GroupRestore(
 
   private boolean isOfTime(RecoveryWindow window, boolean grows) {
     Instant time = request.time();
-    return time == null ? grows : window.contains(time) || (grows && time.isAfter(window.latest()));
+    boolean reaches =
+        time == null ? grows : window.contains(time) || (grows && time.isAfter(window.latest()));
+    return reaches && !wasDisabled(window.table());
+  }
+
+  /** An existing table cannot be restored from before its recovery was disabled. */
+  private boolean wasDisabled(TableDefinition archived) {
+    try {
+      return tables
+          .findIfPresent(TableRef.of(archived.name()), newContext())
+          .map(TableInfo::definition)
+          .filter(table -> table.id().equals(archived.id()))
+          .filter(
+              table ->
+                  ChangeLogSettings.of(table).recoveryId()
+                      != ChangeLogSettings.of(archived).recoveryId())
+          .isPresent();
+    } catch (ServiceException | StorageException unavailable) {
+      // A restore needs only the archive.
+      return false;
+    }
   }
 
   private RecoveryWindow findArchive(String table) {
@@ -121,9 +148,9 @@ record GroupRestore(
         throw new AdminException(
             "The archive of '%s' begins after the cut at %s. Choose a later time, or leave it out."
                 .formatted(table, cut.time()));
-      } else if (request.time() == null && cut.losesMuchOf(archive, service.now())) {
+      } else if (cut.losesMuchOf(archive, request.time(), service.now())) {
         throw new AdminException(
-            "The latest cut may leave out over a minute of '%s'. To accept that, give its time: %s."
+            "The cut may leave out over a minute of '%s'. To accept that, give its time: %s."
                 .formatted(table, cut.time()));
       }
     }
@@ -135,29 +162,32 @@ record GroupRestore(
    *
    * @throws AdminException if the table is not the planned copy
    */
-  private Optional<String> jobFilling(TableInfo copy, TableDefinition planned) {
-    RestoreSummary wanted = planned.setting(RestoreSummary.SETTING).orElseThrow();
-    Optional<RestoreSummary> found = copy.definition().setting(RestoreSummary.SETTING);
-    if (!found.equals(Optional.of(wanted))) {
+  private Optional<String> jobFilling(TableDefinition copy, RecoveryWindow archive, Cut cut) {
+    // A table that was restored alone has the same summary, but was cut by the time of its log.
+    BackupQueue.Entry restore =
+        service.jobs().all().stream()
+            .filter(entry -> entry.job().kind() == BackupJob.Kind.RESTORE)
+            .filter(entry -> entry.job().table().id().equals(copy.id()))
+            .filter(
+                entry ->
+                    Optional.ofNullable(entry.job().get(BackupJob.Parameter.SOURCE))
+                        .filter(archive::isCutSource)
+                        .isPresent())
+            .findAny()
+            .orElseThrow(
+                () ->
+                    new AdminException(
+                        "The table '" + copy.name() + "' exists. Choose another suffix."));
+    Instant time = copy.setting(RestoreSummary.SETTING).orElseThrow().time();
+    if (!time.equals(cut.time())) {
       throw new AdminException(
-          "The table '%s' exists. Choose another suffix".formatted(planned.name())
-              + found
-                  .filter(
-                      other ->
-                          other.backupArn().isEmpty() && other.tableArn().equals(wanted.tableArn()))
-                  .map(other -> ", or finish its restore with the time " + other.time() + ".")
-                  .orElse("."));
-    }
-    if (copy.status() != TableStatus.CREATING && copy.status() != TableStatus.DELETING) {
-      return Optional.empty();
-    }
-    TableId id = copy.definition().id();
-    List<BackupJob> jobs = service.jobs().active(job -> job.table().id().equals(id));
-    if (jobs.isEmpty() || copy.status() == TableStatus.DELETING) {
+          "The table '%s' is a copy as of %s. Choose another suffix, or that time."
+              .formatted(copy.name(), time));
+    } else if (copy.status() == TableStatus.DELETING) {
       throw new AdminException(
-          "The table '%s' is %s. Try again shortly.".formatted(planned.name(), copy.status()));
+          "The table '" + copy.name() + "' is being deleted. Try again shortly.");
     }
-    return Optional.of(jobs.get(0).id());
+    return Optional.of(restore.job().id()).filter(id -> !restore.report().endedAs(Stage.COMPLETED));
   }
 
   private CallContext newContext() {

@@ -81,10 +81,7 @@ final class RecoveryCut {
     for (TableRecovery table : tables) {
       table.earlierCut().ifPresent(earlierCuts::add);
       if (timing.separately().stream().noneMatch(name -> selects(name, table.name()))) {
-        table
-            .archive()
-            .ifPresent(
-                archive -> members.add(new Member(table.name(), archive, table.restoredTime())));
+        add(table);
       }
     }
     try {
@@ -95,6 +92,18 @@ final class RecoveryCut {
           "Cannot find a cut of the archives. "
               + Throwables.message(e)
               + " To go on without a table's archive, add --separately TABLE.");
+    }
+  }
+
+  private void add(TableRecovery table) {
+    Optional<RecoveryWindow> archive = table.archive();
+    Instant time = timing.time();
+    if (archive.isPresent()) {
+      members.add(new Member(table.name(), archive.get(), table.restoredTime()));
+    } else if (time != null && table.hasDataAfter(time)) {
+      String choices =
+          "Its data is of a time after %s. Accept that with --separately %s, or choose a backup with --use.";
+      parts.put(table.name(), new Part.Undecided(choices.formatted(time, table.name().display())));
     }
   }
 
@@ -114,7 +123,7 @@ final class RecoveryCut {
   private void choose(ReadableStore store) {
     while (!members.isEmpty()) {
       Cut cut = Cut.find(store, members.stream().map(Member::archive).toList(), limit());
-      if (timing.time() == null && members.stream().anyMatch(member -> losesMuch(cut, member))) {
+      if (members.stream().anyMatch(member -> losesMuch(cut, member))) {
         leaveUndecided(members, describeLoss(cut));
         return;
       }
@@ -128,8 +137,8 @@ final class RecoveryCut {
       if (timing.time() != null) {
         leaveUndecided(
             young,
-            "Its archive begins after %s. Choose a later --time, or add --separately TABLE."
-                .formatted(cut.time()));
+            "Its archive begins after the cut at %s. For the latest state instead, add %s."
+                .formatted(cut.time(), separately(young)));
       }
       members.removeAll(young);
     }
@@ -146,7 +155,7 @@ final class RecoveryCut {
   }
 
   private boolean losesMuch(Cut cut, Member member) {
-    return member.restored().isEmpty() && cut.losesMuchOf(member.archive(), now);
+    return member.restored().isEmpty() && cut.losesMuchOf(member.archive(), timing.time(), now);
   }
 
   private String describeLoss(Cut cut) {
@@ -156,21 +165,29 @@ final class RecoveryCut {
             .filter(
                 member -> member.limitsCut() && member.end().plus(Cut.MAX_LOSS).isBefore(newest))
             .toList();
+    String choices = " Add %s, or accept the loss with --time " + cut.time() + ".";
     if (lagging.isEmpty()) {
-      return ("A clock was wrong, so the cut at %s may leave out over a minute of writes. Accept that"
-              + " with --time %s, or add --separately all.")
-          .formatted(cut.time(), cut.time());
+      return "The cut may leave out over a minute, because a clock was wrong or the archives are of"
+          + " different histories."
+          + choices.formatted("--separately all");
+    } else if (lagging.stream().anyMatch(member -> member.restored().isPresent())) {
+      return "The cut of the tables that are already restored would leave out over a minute."
+          + choices.formatted(
+              separately(members.stream().filter(member -> member.restored().isEmpty()).toList()));
     }
-    return "A cut would leave out up to %d s, because %s. Add %s, or accept the loss with --time %s."
-        .formatted(
-            Duration.between(cut.time(), newest).toSeconds(),
-            lagging.stream()
-                .map(member -> member.name().display() + " ends at " + member.end())
-                .collect(Collectors.joining(" and ")),
-            lagging.stream()
-                .map(member -> "--separately " + member.name().display())
-                .collect(Collectors.joining(" ")),
-            cut.time());
+    return "A cut would leave out up to %d s, because %s."
+            .formatted(
+                Duration.between(cut.time(), newest).toSeconds(),
+                lagging.stream()
+                    .map(member -> member.name().display() + " ends at " + member.end())
+                    .collect(Collectors.joining(" and ")))
+        + choices.formatted(separately(lagging));
+  }
+
+  private static String separately(List<Member> tables) {
+    return tables.stream()
+        .map(member -> member.name().display())
+        .collect(Collectors.joining(",", "--separately ", ""));
   }
 
   private void leaveUndecided(List<Member> tables, String choices) {

@@ -191,7 +191,7 @@ final class SourceSelector {
     return Deployments.originOf(saved).equals(Optional.of(source.table().id()))
         && Optional.ofNullable(saved.definition())
             .flatMap(table -> table.setting(RestoreSummary.SETTING))
-            .filter(summary -> summary.precedes(source.time()))
+            .filter(source::isLaterThan)
             .isPresent();
   }
 

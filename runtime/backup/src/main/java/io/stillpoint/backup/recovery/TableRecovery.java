@@ -101,6 +101,14 @@ final class TableRecovery {
     return Optional.ofNullable(started ? alone.time() : null);
   }
 
+  /** Returns whether the table is to be restored from data after a time, unless chosen by ID. */
+  boolean hasDataAfter(Instant limit) {
+    RestoreSource source = choice.source();
+    return source != null
+        && source.time().isAfter(limit)
+        && !context.request().sources().contains(source.id());
+  }
+
   /** Returns the time to which a table that no longer counts as lost was once recovered. */
   Optional<Instant> earlierCut() {
     return earlierCut;
@@ -246,7 +254,7 @@ final class TableRecovery {
       boolean outdated =
           context.request().from() != null
               && source != null
-              && summary.filter(restored -> restored.precedes(source.time())).isPresent();
+              && summary.filter(source::isLaterThan).isPresent();
       return step(
           Action.RESTORED,
           outdated

@@ -49,6 +49,7 @@ class CutTest {
   private static final class Log {
     final TableId table = TableId.random();
     final List<ItemVersion> versions = new ArrayList<>();
+    Instant branchedAt;
   }
 
   @BeforeEach
@@ -79,6 +80,15 @@ class CutTest {
     write("dependent", 9, Map.of(first, 9, second, 9));
 
     assertCut(8, Set.of("whole"), NO_LIMIT, publish(first, 20), publish(second, 12));
+  }
+
+  @Test
+  void endsBeforeBatchThatBranchHasLostLongBefore() {
+    write("whole", 5, Map.of(first, 5, second, 5));
+    write("lost", 8, Map.of(first, 8, second, NO_LIMIT));
+    second.branchedAt = at(599);
+
+    assertCut(8, Set.of("whole"), NO_LIMIT, publish(first, 600), publish(second, 700));
   }
 
   @Test
@@ -121,8 +131,8 @@ class CutTest {
     RecoveryWindow longer = publish(first, 3_602);
     Cut cut = find(NO_LIMIT, longer, publish(second, 3_600));
 
-    assertFalse(cut.losesMuchOf(longer, at(3_700)));
-    assertTrue(cut.losesMuchOf(longer, at(100)));
+    assertFalse(cut.losesMuchOf(longer, null, at(3_700)));
+    assertTrue(cut.losesMuchOf(longer, null, at(100)));
   }
 
   @RepeatedTest(5)
@@ -230,7 +240,7 @@ class CutTest {
             List.of(cycle),
             empty.position(),
             ClockFaults.NONE,
-            null);
+            log.branchedAt);
     archive.publish(store);
     return RecoveryWindow.wholeOf(archive);
   }

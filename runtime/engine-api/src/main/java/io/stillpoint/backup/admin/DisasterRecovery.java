@@ -91,8 +91,8 @@ public interface DisasterRecovery {
   /**
    * Chooses the instant of the tables that have archives (BKP-15).
    *
-   * @param time the latest time of their cut; null for the latest possible one, unless that leaves
-   *     out over a minute of a table
+   * @param time the latest time of their cut; null for the latest possible one. The tables are
+   *     BLOCKED if the cut would be over a minute earlier
    * @param separately the tables that return to their own latest state instead, as TABLE or
    *     ACCOUNT/TABLE, or {@link #ALL}
    */

@@ -14,7 +14,10 @@ public enum DataFormat {
   /** Items, index entries and change logs have checksums. */
   CHECKSUMS,
 
-  /** Change records and archives name each batch's tables, so that a restore can keep it whole. */
+  /**
+   * Change records and archives name each batch's tables, so that a restore can keep it whole. An
+   * export job without a bucket writes to the backup store.
+   */
   BATCH_TABLES;
 
   /** The format of a new deployment, and of one whose upgrade has been finalized. */
