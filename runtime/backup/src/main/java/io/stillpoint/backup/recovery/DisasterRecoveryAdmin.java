@@ -128,8 +128,11 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
 
   @Override
   public Group restoreGroup(GroupRequest request) {
+    Supplier<CallContext> calls =
+        () -> CallContext.forBackground(request.account(), TableData.defaultDeadline());
     return AdminErrors.translate(
-        "job:list", () -> new GroupRestore(service, operations, tables, host, request).start());
+        "job:list",
+        () -> new GroupRestore(service, operations, tables, host, request, calls).start());
   }
 
   @Override

@@ -20,7 +20,6 @@ import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.engine.feature.FeatureHost;
-import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
@@ -35,19 +34,23 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
  * Restores several tables to one {@link Cut} under new names, with an ordinary restore job for
  * each. A copy that an earlier call has begun is recognized by its job, which is kept for two days.
  * Blocks.
+ *
+ * @param calls supplies a context in the request's account for each lookup
  */
 record GroupRestore(
     BackupService service,
     BackupOperations operations,
     TableApi tables,
     FeatureHost host,
-    GroupRequest request) {
+    GroupRequest request,
+    Supplier<CallContext> calls) {
 
   Group start() {
     boolean all = request.tables().isEmpty();
@@ -65,7 +68,7 @@ record GroupRestore(
               .planRestore(archive, BackupAdmin.target(copyOf(archive.table().name())), cut.time())
               .with(BackupJob.Parameter.SOURCE, archive.source(cut));
       tables
-          .findIfPresent(TableRef.of(job.table().name()), newContext())
+          .findIfPresent(TableRef.of(job.table().name()), calls.get())
           .ifPresentOrElse(
               copy -> jobFilling(copy.definition(), archive, cut).ifPresent(jobs::add),
               () -> missing.add(job));
@@ -118,7 +121,7 @@ record GroupRestore(
   private boolean wasDisabled(TableDefinition archived) {
     try {
       return tables
-          .findIfPresent(TableRef.of(archived.name()), newContext())
+          .findIfPresent(TableRef.of(archived.name()), calls.get())
           .map(TableInfo::definition)
           .filter(table -> table.id().equals(archived.id()))
           .filter(
@@ -136,7 +139,7 @@ record GroupRestore(
     return operations.findArchive(
         new RestoreTableToPointInTime(
             TableRef.of(table), request.time(), BackupAdmin.target(copyOf(table))),
-        newContext());
+        calls.get());
   }
 
   private Cut findCut(List<RecoveryWindow> archives) {
@@ -188,9 +191,5 @@ record GroupRestore(
           "The table '" + copy.name() + "' is being deleted. Try again shortly.");
     }
     return Optional.of(restore.job().id()).filter(id -> !restore.report().endedAs(Stage.COMPLETED));
-  }
-
-  private CallContext newContext() {
-    return CallContext.forBackground(request.account(), TableData.defaultDeadline());
   }
 }
