@@ -60,7 +60,11 @@ class BadVersionsIT {
         0,
         "instance:add main --backend acme user=postgres database=%s %s"
             .formatted(deployment.vendorDatabase, deployment.vendorAccess()));
-    succeeds(0, "setting:set place.acme=main rollout.canaryMillis=0 rollout.silenceMillis=180000");
+    // On an overloaded machine, the default time for a start can end before the check's verdict.
+    succeeds(
+        0,
+        "setting:set place.acme=main rollout.canaryMillis=0 rollout.silenceMillis=180000"
+            + " rollout.startMillis=30000");
     AppendingLoad.createTable(first, HOME);
     AppendingLoad.createTable(first, VENDOR);
     deployment.join().awaitServing("main");
