@@ -83,6 +83,13 @@ class HomeMoveTest {
     return server;
   }
 
+  /** Returns once the server has located the store. Locating it during a move aborts the move. */
+  private SwapServer startSecondServer() {
+    SwapServer server = start("b", "local").awaitServing();
+    server.deployment.metadata.lease().close();
+    return server;
+  }
+
   private void stop(SwapServer server) {
     servers.remove(server);
     server.close();
@@ -192,7 +199,7 @@ class HomeMoveTest {
   @Test
   void serverThatWasCutOffFollowsMove() {
     SwapServer server = startWithTable();
-    SwapServer other = start("b", "local").awaitServing();
+    SwapServer other = startSecondServer();
     other.setProperty("local", BackendProperties.STATUS, "CONNECTING");
     move(server, "right", step -> {});
     other.setProperty("local", BackendProperties.STATUS, "SERVING");
@@ -204,7 +211,7 @@ class HomeMoveTest {
   @Tag("HA-1")
   void serverThatWasPausedFollowsMoveBeforeItsNextCall() {
     SwapServer server = startWithTable();
-    SwapServer paused = start("b", "local").awaitServing();
+    SwapServer paused = startSecondServer();
     move(server, "right", step -> {});
     paused.clock.advance(Duration.ofSeconds(6));
     try (var store = paused.deployment.metadata.lease()) {
@@ -219,7 +226,7 @@ class HomeMoveTest {
   @Tag("HA-1")
   void callThatWasPausedThroughoutMoveDoesNotSucceed() {
     SwapServer server = startWithTable();
-    SwapServer paused = start("b", "local").awaitServing();
+    SwapServer paused = startSecondServer();
 
     assertThrows(
         OutcomeUnknownException.class,
