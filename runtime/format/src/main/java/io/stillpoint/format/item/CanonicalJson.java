@@ -1,9 +1,15 @@
 package io.stillpoint.format.item;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.format.item.CanonicalReader.Member;
 import java.nio.BufferOverflowException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -136,14 +142,88 @@ public final class CanonicalJson {
    * Like {@link #attribute}, but decodes several attributes in one pass. Absent ones are omitted.
    */
   public static Map<String, AttributeValue> attributes(Bytes item, Set<String> names) {
-    return new CanonicalReader(item.array()).findMembers(names);
+    CanonicalReader reader = new CanonicalReader(item.array());
+    Map<String, AttributeValue> found = new HashMap<>();
+    find(reader, names).forEach(member -> found.put(member.name(), reader.valueOf(member)));
+    return found;
   }
 
   /**
-   * Passes each attribute's name, and the length of its value's JSON in bytes, to a visitor. The
-   * item must not be empty.
+   * Returns an item with only the named attributes, which are copied as bytes.
+   *
+   * @throws IllegalArgumentException if the input is malformed outside the attributes' values
    */
+  public static Bytes select(Bytes item, Set<String> names) {
+    BytesBuilder out = new BytesBuilder().append('{');
+    for (Member member : find(new CanonicalReader(item.array()), names)) {
+      copy(item, member, out);
+    }
+    return out.append('}').toBytes();
+  }
+
+  /**
+   * Returns an item in which some attributes are replaced. The others are copied as bytes.
+   *
+   * @param removed names to leave out, unless {@code added} has them
+   * @throws BufferOverflowException if the result would be longer than {@code maxBytes}
+   * @throws IllegalArgumentException as for {@link #select} and {@link #encode(Map)}
+   */
+  public static Bytes replace(
+      Bytes item, Set<String> removed, Map<String, AttributeValue> added, int maxBytes) {
+    BytesBuilder out = new BytesBuilder(Math.min(item.length() + 64, maxBytes), maxBytes);
+    out.append('{');
+    NavigableMap<String, AttributeValue> pending = new TreeMap<>(Strings.UTF8_ORDER);
+    pending.putAll(added);
+    CanonicalReader reader = new CanonicalReader(item.array());
+    for (Member member = reader.nextMember(); member != null; member = reader.nextMember()) {
+      if (!removed.contains(member.name()) && !added.containsKey(member.name())) {
+        drain(pending.headMap(member.name()), out);
+        copy(item, member, out);
+      }
+    }
+    drain(pending, out);
+    return out.append('}').toBytes();
+  }
+
+  /** Returns the named members in the item's order, and reads no further than the last. */
+  private static List<Member> find(CanonicalReader reader, Set<String> names) {
+    List<Member> found = new ArrayList<>();
+    while (found.size() < names.size()) {
+      Member member = reader.nextMember();
+      if (member == null) {
+        break;
+      }
+      if (names.contains(member.name())) {
+        found.add(member);
+      }
+    }
+    return found;
+  }
+
+  private static void copy(Bytes item, Member member, BytesBuilder out) {
+    separate(out).append(item.array(), member.start(), member.end() - member.start());
+  }
+
+  /** Moves attributes from a sorted map to the output. */
+  private static void drain(Map<String, AttributeValue> attributes, BytesBuilder out) {
+    attributes.forEach(
+        (name, value) -> {
+          appendString(separate(out), name);
+          append(out.append(':'), value);
+        });
+    attributes.clear();
+  }
+
+  /** Appends a comma, unless the buffer holds only an item's opening brace. */
+  private static BytesBuilder separate(BytesBuilder out) {
+    return out.length() > 1 ? out.append(',') : out;
+  }
+
+  /** Passes each attribute's name, and the length of its value's JSON in bytes, to a visitor. */
   public static void forEachMember(Bytes item, ObjIntConsumer<String> visitor) {
-    new CanonicalReader(item.array()).forEachMember(visitor);
+    CanonicalReader reader = new CanonicalReader(item.array());
+    for (Member member = reader.nextMember(); member != null; member = reader.nextMember()) {
+      visitor.accept(member.name(), member.end() - member.valueStart());
+    }
   }
 }

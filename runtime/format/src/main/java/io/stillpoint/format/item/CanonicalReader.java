@@ -17,10 +17,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A strict recursive-descent parser for {@link CanonicalJson}.
@@ -164,59 +163,78 @@ final class CanonicalReader {
   }
 
   /**
-   * Reads the named members of the object at the current position, and stops once it has them all.
+   * One member of an item, whose value has not been validated. The offsets are those of its name,
+   * of its value, and of the byte after it.
    */
-  Map<String, AttributeValue> findMembers(Set<String> names) {
-    Map<String, AttributeValue> found = new HashMap<>();
-    expect('{');
-    if (accept('}')) {
-      return found;
+  record Member(String name, int start, int valueStart, int end) {}
+
+  /** Passes over the next member of the item that the input holds. Returns null at its end. */
+  @Nullable Member nextMember() {
+    boolean first = position == 0;
+    if (first) {
+      expect('{');
     }
-    do {
-      String name = readString();
-      expect(':');
-      if (names.contains(name)) {
-        found.put(name, readValue(0));
-      } else {
-        skipObject();
-      }
-      if (found.size() == names.size()) {
-        return found;
-      }
-    } while (accept(','));
-    expect('}');
-    return found;
+    if (accept('}')) {
+      return null;
+    }
+    if (!first) {
+      expect(',');
+    }
+    int start = position;
+    String name = readString();
+    expect(':');
+    int valueStart = position;
+    skipObject();
+    return new Member(name, start, valueStart, position);
   }
 
-  void forEachMember(ObjIntConsumer<String> visitor) {
-    expect('{');
-    do {
-      String name = readString();
-      expect(':');
-      int start = position;
-      skipObject();
-      visitor.accept(name, position - start);
-    } while (accept(','));
+  AttributeValue valueOf(Member member) {
+    return new CanonicalReader(in, member.valueStart()).readValue(0);
   }
 
   /** Skips one object by counting the braces outside strings. */
   private void skipObject() {
-    int open = 0;
-    while (position < in.length) {
-      switch (in[position++]) {
-        case '{' -> open++;
-        case '}' -> {
-          if (--open == 0) {
-            return;
-          }
+    expect('{');
+    int open = 1;
+    // 1 inside a string, and otherwise 0.
+    long inString = 0;
+    while (open > 0) {
+      if (position <= in.length - Long.BYTES) {
+        long word = (long) WORDS.get(in, position);
+        // The product's bytes count the quotes so far. An odd count is inside a string.
+        long quoted = (matches(word, '"') + inString) * EACH_BYTE;
+        int closed = Long.bitCount(matches(word, '}') & ~quoted);
+        if (closed < open && matches(word, '\\') == 0) {
+          open += Long.bitCount(matches(word, '{') & ~quoted) - closed;
+          inString = (quoted >>> 56) & 1;
+          position += Long.BYTES;
+          continue;
         }
-        case '"' -> skipString();
-        default -> {
-          // Other bytes do not affect where the object ends.
+      }
+      // The object may end within these eight bytes, or they have an escape.
+      for (int end = position + Long.BYTES; open > 0 && position < end; ) {
+        if (position >= in.length) {
+          throw syntaxError("unexpected end of input");
+        }
+        switch (in[position++]) {
+          case '{' -> open += inString == 0 ? 1 : 0;
+          case '}' -> open -= inString == 0 ? 1 : 0;
+          case '"' -> inString ^= 1;
+          case '\\' -> position++;
+          default -> {
+            // Other bytes do not affect where the object ends.
+          }
         }
       }
     }
-    throw syntaxError("unexpected end of input");
+  }
+
+  /** Returns a word that has 1 in each byte that equals the character, and 0 in the others. */
+  private static long matches(long word, char c) {
+    long difference = word ^ (EACH_BYTE * c);
+    long lowBits = EACH_BYTE * 0x7F;
+    // The sum carries into a byte's high bit unless its other bits are zero.
+    return ~(((difference & lowBits) + lowBits) | difference | lowBits) >>> 7;
   }
 
   /**
@@ -239,19 +257,6 @@ final class CanonicalReader {
       }
     }
     position = at;
-  }
-
-  private void skipString() {
-    skipPlainText();
-    while (position < in.length) {
-      byte b = in[position++];
-      if (b == '"') {
-        return;
-      }
-      if (b == '\\') {
-        position++;
-      }
-    }
   }
 
   AttributeValue readValue(int depth) {

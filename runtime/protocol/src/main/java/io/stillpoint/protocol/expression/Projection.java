@@ -1,11 +1,14 @@
 package io.stillpoint.protocol.expression;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.CanonicalJson;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,7 @@ public final class Projection implements Weighted {
   private final BiFunction<Map<String, AttributeValue>, Deadline, Map<String, AttributeValue>>
       select;
   private final ReferencedAttributes attributes;
+  private final Set<String> names;
   private final long weight;
 
   Projection(PathTree paths, Binding binding) {
@@ -31,14 +35,23 @@ public final class Projection implements Weighted {
       Binding binding) {
     this.select = select;
     attributes = binding.attributes();
+    names = attributes.all();
     weight = binding.weight();
   }
 
   /**
-   * Returns the selected parts of an item, or an empty map if no path matches.
+   * Returns the selected parts of an item, which are an empty object if no path matches. Both are
+   * canonical JSON. Only a projection with a nested path decodes the attributes that it names.
    *
    * @throws EvaluationTimeoutException if the deadline passes
    */
+  public Bytes apply(Bytes item, Deadline deadline) {
+    return attributes.nested().isEmpty()
+        ? CanonicalJson.select(item, names)
+        : CanonicalJson.encode(apply(CanonicalJson.attributes(item, names), deadline));
+  }
+
+  /** Like {@link #apply(Bytes, Deadline)}, for attributes that are not stored as JSON. */
   public Map<String, AttributeValue> apply(Map<String, AttributeValue> item, Deadline deadline) {
     return select.apply(item, deadline);
   }

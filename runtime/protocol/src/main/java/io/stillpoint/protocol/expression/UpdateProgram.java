@@ -77,7 +77,8 @@ public final class UpdateProgram implements Weighted {
    * Computes the updated item without modifying the arguments.
    *
    * @param key the item's key attributes
-   * @param old the current item, or null if it does not exist
+   * @param old the current item, or null if it does not exist. It need only have the {@link
+   *     #attributes} that the update names; the result then lacks the others too
    * @throws ServiceException if a path or operand type is invalid for this item, or the new values
    *     alone exceed the item size limit
    * @throws EvaluationTimeoutException if the deadline passes

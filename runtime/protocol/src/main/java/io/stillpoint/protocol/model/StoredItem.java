@@ -11,7 +11,9 @@ import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.format.item.ItemSize;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.expression.UpdateProgram;
 import java.nio.BufferOverflowException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +79,7 @@ public final class StoredItem {
     return size;
   }
 
+  /** Decodes the whole item. Prefer {@link #attributes(Set)}, which is many times faster. */
   public Map<String, AttributeValue> attributes() {
     if (attributes == null) {
       attributes = CanonicalJson.decodeItem(json());
@@ -84,9 +87,16 @@ public final class StoredItem {
     return attributes;
   }
 
-  /** Returns at least the named top-level attributes that exist, without parsing the others. */
+  /** Returns the named top-level attributes that exist, without parsing the others. */
   public Map<String, AttributeValue> attributes(Set<String> names) {
-    return attributes == null ? CanonicalJson.attributes(json(), names) : attributes;
+    if (attributes == null) {
+      return CanonicalJson.attributes(json(), names);
+    }
+    Map<String, AttributeValue> named = new HashMap<>();
+    for (String name : names) {
+      named.computeIfAbsent(name, attributes::get);
+    }
+    return named;
   }
 
   /** Returns one top-level attribute, or null if it is absent, without parsing the others. */
@@ -111,10 +121,33 @@ public final class StoredItem {
       try {
         json = CanonicalJson.encode(attributes(), MAX_JSON_BYTES);
       } catch (BufferOverflowException e) {
-        throw ServiceException.validation(
-            "The item takes more than 4 MB as JSON, in which numbers have no exponent. Store fewer"
-                + " numbers of extreme magnitude in one item.");
+        throw notStorable();
       }
+    }
+  }
+
+  private static ServiceException notStorable() {
+    return ServiceException.validation(
+        "The item takes more than 4 MB as JSON, in which numbers have no exponent. Store fewer"
+            + " numbers of extreme magnitude in one item.");
+  }
+
+  /**
+   * Returns an updated item, without decoding the attributes that stay.
+   *
+   * @param before a result of {@link #attributes(Set)}
+   * @param after what takes the place of those attributes. Each of its names was asked for
+   * @throws ServiceException VALIDATION if the item would be too large to store
+   */
+  public StoredItem replace(Map<String, AttributeValue> before, Map<String, AttributeValue> after) {
+    long newSize = size - ItemSize.of(before) + ItemSize.of(after);
+    if (newSize > ItemSize.MAX_ITEM_SIZE) {
+      throw ServiceException.validation(UpdateProgram.TOO_LARGE);
+    }
+    try {
+      return of(newSize, CanonicalJson.replace(json(), before.keySet(), after, MAX_JSON_BYTES));
+    } catch (BufferOverflowException e) {
+      throw notStorable();
     }
   }
 

@@ -8,13 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.format.item.ItemSize;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.model.StoredItem;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
@@ -176,6 +180,73 @@ class ExpressionPropertyTest {
       }
     }
     assertTrue(applied > ROUNDS / 20, context("only " + applied + " updates applied"));
+  }
+
+  @Test
+  void conditionOnJsonAgreesWithFullDecoding() {
+    for (int i = 0; i < ROUNDS; i++) {
+      Map<String, AttributeValue> item = expressions.item();
+      Syntax syntax = expressions.condition(random.nextInt(2));
+      Boolean expected = test(syntax, item);
+      if (expected != null) {
+        Binding binding = new Binding(ExpressionKind.CONDITION, placeholders());
+        Condition condition = new Condition(ExpressionKind.CONDITION, syntax, binding);
+        assertEquals(
+            expected,
+            condition.test(CanonicalJson.encode(item), LATER),
+            context(printer.print(syntax) + " for " + item));
+      }
+    }
+  }
+
+  @Test
+  void projectionOnJsonAgreesWithFullDecoding() {
+    for (int i = 0; i < ROUNDS; i++) {
+      Map<String, AttributeValue> item = expressions.item();
+      int first = random.nextInt(3);
+      List<Syntax.Path> paths =
+          expressions.projection().paths().subList(first, random.nextInt(first, 3) + 1);
+      String text = printer.print(new Syntax.Projected(paths));
+      Projection projection = new ExpressionCache().projection(Expression.of(text), placeholders());
+      assertEquals(
+          CanonicalJson.encode(projection.apply(item, LATER)),
+          projection.apply(CanonicalJson.encode(item), LATER),
+          context(text + " of " + item));
+    }
+  }
+
+  /** An update of one attribute may read the others, and leaves the rest as bytes. */
+  @Test
+  void updateOfNamedAttributesAgreesWithFullDecoding() {
+    for (int i = 0; i < ROUNDS; i++) {
+      Map<String, AttributeValue> old = expressions.item();
+      Syntax.Clause clause = expressions.update().clauses().get(0);
+      Syntax.Action action = clause.actions().get(random.nextInt(clause.actions().size()));
+      String text =
+          printer.print(
+              new Syntax.Update(List.of(new Syntax.Clause(clause.kind(), List.of(action)))));
+      StoredItem stored = StoredItem.of(ItemSize.of(old), CanonicalJson.encode(old));
+      assertEquals(
+          outcome(text, program -> StoredItem.of(program.apply(Map.of(), old, LATER).item())),
+          outcome(
+              text,
+              program -> {
+                var named = stored.attributes(program.attributes().all());
+                return stored.replace(named, program.apply(Map.of(), named, LATER).item());
+              }),
+          context(text + " of " + old));
+    }
+  }
+
+  /** Returns the size and JSON of an update's result, or its error. */
+  private String outcome(String text, Function<UpdateProgram, StoredItem> update) {
+    try {
+      StoredItem item =
+          update.apply(new ExpressionCache().update(Expression.of(text), placeholders()));
+      return item.size() + " " + item.json().utf8();
+    } catch (ServiceException e) {
+      return e.getMessage();
+    }
   }
 
   @Test

@@ -14,14 +14,13 @@ import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.format.item.ItemSize;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.table.IndexDefinition;
-import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.Projection;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.model.StoredItem;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,22 +47,21 @@ public final class IndexEntries {
   public static void changes(
       TableDefinition table,
       EntryKey baseKey,
-      @Nullable Map<String, AttributeValue> old,
+      @Nullable StoredItem old,
       @Nullable StoredItem item,
       WriteId writeId,
       Consumer<Change> out) {
-    List<IndexDefinition> indexes = table.indexes();
+    List<IndexDefinition> indexes = table.maintainedIndexes();
     if (indexes.isEmpty()) {
       return;
     }
     Bytes digest = KeyCodec.digest(baseKey);
-    for (int i = 0; i < indexes.size(); i++) {
-      IndexDefinition index = indexes.get(i);
-      if (!index.isMaintained()) {
-        continue;
-      }
-      EntryKey before = old == null ? null : key(index, baseKey, digest, old);
-      EntryKey after = item == null ? null : key(index, baseKey, digest, item.attributes());
+    Set<String> names = IndexKeys.attributeNames(indexes);
+    Map<String, AttributeValue> oldKeys = old == null ? null : old.attributes(names);
+    Map<String, AttributeValue> newKeys = item == null ? null : item.attributes(names);
+    for (IndexDefinition index : indexes) {
+      EntryKey before = oldKeys == null ? null : key(index, baseKey, digest, oldKeys);
+      EntryKey after = newKeys == null ? null : key(index, baseKey, digest, newKeys);
       if (before != null && !before.equals(after)) {
         out.accept(Change.delete(table.id(), index.space(), before, Expectation.any()));
       }
@@ -80,9 +78,12 @@ public final class IndexEntries {
   }
 
   /** Returns the key of an item's index entry, or null if the item is not in the index. */
-  public static @Nullable EntryKey key(
-      IndexDefinition index, EntryKey baseKey, Map<String, AttributeValue> item) {
-    return key(index, baseKey, KeyCodec.digest(baseKey), item);
+  public static @Nullable EntryKey key(IndexDefinition index, EntryKey baseKey, StoredItem item) {
+    return key(index, baseKey, KeyCodec.digest(baseKey), keyAttributes(index, item));
+  }
+
+  private static Map<String, AttributeValue> keyAttributes(IndexDefinition index, StoredItem item) {
+    return item.attributes(IndexKeys.attributeNames(List.of(index)));
   }
 
   private static @Nullable EntryKey key(
@@ -105,20 +106,16 @@ public final class IndexEntries {
       EntryKey key,
       StoredItem item,
       WriteId writeId) {
+    StoredItem projected = projected(table, index, item);
+    int size = Math.toIntExact(projected.size());
     if (index.vector() != null) {
-      Map<String, AttributeValue> rest = new HashMap<>(projected(table, index, item.attributes()));
-      int size = Math.toIntExact(ItemSize.of(rest));
+      Map<String, AttributeValue> rest = new HashMap<>(projected.attributes());
       Bytes vector =
           ((AttributeValue.B) requireNonNull(rest.remove(index.vector().attribute()))).value();
       return VectorEntry.value(
           new IndexEntry(baseKey, writeId, CanonicalJson.encode(rest)).value(key, size), vector);
     }
-    StoredItem projected =
-        index.projection().type() == Projection.Type.ALL
-            ? item
-            : StoredItem.of(projected(table, index, item.attributes()));
-    return new IndexEntry(baseKey, writeId, projected.json())
-        .value(key, Math.toIntExact(projected.size()));
+    return new IndexEntry(baseKey, writeId, projected.json()).value(key, size);
   }
 
   /**
@@ -127,28 +124,23 @@ public final class IndexEntries {
    *
    * @param item must be in the index
    */
-  public static Map<String, AttributeValue> projected(
-      TableDefinition table, IndexDefinition index, Map<String, AttributeValue> item) {
+  public static StoredItem projected(
+      TableDefinition table, IndexDefinition index, StoredItem item) {
     boolean all = index.projection().type() == Projection.Type.ALL;
     if (all && index.vector() == null) {
       return item;
     }
-    Map<String, AttributeValue> projected = new LinkedHashMap<>(all ? item : Map.of());
-    for (KeyAttribute attribute : table.key().attributes()) {
-      copy(item, attribute.name(), projected);
-    }
-    for (KeyAttribute attribute : index.attributes()) {
-      copy(item, attribute.name(), projected);
-    }
-    for (String name : index.projection().nonKeyAttributes()) {
-      copy(item, name, projected);
-    }
+    Set<String> names = IndexKeys.attributeNames(List.of(index));
+    table.key().attributes().forEach(attribute -> names.add(attribute.name()));
+    names.addAll(index.projection().nonKeyAttributes());
+    Map<String, AttributeValue> projected =
+        new HashMap<>(all ? item.attributes() : item.attributes(names));
     if (index.vector() != null) {
       String name = index.vector().attribute();
-      AttributeValue.L vector = (AttributeValue.L) requireNonNull(item.get(name));
+      AttributeValue.L vector = (AttributeValue.L) requireNonNull(projected.get(name));
       projected.put(name, AttributeValue.b(VectorEntry.encode(vector.values())));
     }
-    return projected;
+    return StoredItem.of(projected);
   }
 
   /**
@@ -162,18 +154,10 @@ public final class IndexEntries {
     long total = item.size();
     for (IndexDefinition index : table.indexes()) {
       if (index.kind() == IndexDefinition.Kind.LOCAL
-          && IndexKeys.isIndexed(index, item.attributes())) {
-        total += ItemSize.of(projected(table, index, item.attributes()));
+          && IndexKeys.isIndexed(index, keyAttributes(index, item))) {
+        total += projected(table, index, item).size();
       }
     }
     return total > ItemSize.MAX_ITEM_SIZE;
-  }
-
-  private static void copy(
-      Map<String, AttributeValue> from, String name, Map<String, AttributeValue> to) {
-    AttributeValue value = from.get(name);
-    if (value != null) {
-      to.put(name, value);
-    }
   }
 }

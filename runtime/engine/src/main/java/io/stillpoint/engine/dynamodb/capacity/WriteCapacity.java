@@ -6,7 +6,6 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.engine.catalog.index.IndexEntries;
 import io.stillpoint.engine.catalog.index.Vectors;
 import io.stillpoint.engine.item.write.WriteResult;
-import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.ItemSize;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
@@ -14,7 +13,7 @@ import io.stillpoint.format.table.VectorSchema;
 import io.stillpoint.protocol.model.StoredItem;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,33 +48,31 @@ public final class WriteCapacity {
       ProjectedEntry before = entryOf(table, index, write.key(), write.oldImage());
       ProjectedEntry after = entryOf(table, index, write.key(), write.newImage());
       if (before != null && after != null && before.key.equals(after.key)) {
-        if (!before.attributes.equals(after.attributes)) {
+        if (!before.item.json().equals(after.item.json())) {
           capacity.add(
-              index,
-              CapacityUnits.Access.WRITE,
-              Math.max(ItemSize.of(before.attributes), ItemSize.of(after.attributes)));
+              index, CapacityUnits.Access.WRITE, Math.max(before.item.size(), after.item.size()));
         }
       } else {
         if (before != null) {
-          capacity.add(index, CapacityUnits.Access.WRITE, ItemSize.of(before.attributes));
+          capacity.add(index, CapacityUnits.Access.WRITE, before.item.size());
         }
         if (after != null) {
-          capacity.add(index, CapacityUnits.Access.WRITE, ItemSize.of(after.attributes));
+          capacity.add(index, CapacityUnits.Access.WRITE, after.item.size());
         }
       }
     }
   }
 
   /** The key and projected attributes of an item's index entry. */
-  private record ProjectedEntry(EntryKey key, Map<String, AttributeValue> attributes) {}
+  private record ProjectedEntry(EntryKey key, StoredItem item) {}
 
   /** Returns an item's entry in an index, or null if the item is null or not indexed. */
   private static @Nullable ProjectedEntry entryOf(
       TableDefinition table, IndexDefinition index, EntryKey baseKey, @Nullable StoredItem item) {
-    EntryKey key = item == null ? null : IndexEntries.key(index, baseKey, item.attributes());
+    EntryKey key = item == null ? null : IndexEntries.key(index, baseKey, item);
     return item == null || key == null
         ? null
-        : new ProjectedEntry(key, IndexEntries.projected(table, index, item.attributes()));
+        : new ProjectedEntry(key, IndexEntries.projected(table, index, item));
   }
 
   /** Returns an item's size, in which a vector of an index counts four bytes per dimension. */
@@ -89,7 +86,7 @@ public final class WriteCapacity {
       VectorSchema vector = index.vector();
       if (vector != null
           && !counted.contains(vector.attribute())
-          && Vectors.hasVector(vector, item.attributes())) {
+          && Vectors.hasVector(vector, item.attributes(Set.of(vector.attribute())))) {
         counted.add(vector.attribute());
         size +=
             (long) Float.BYTES * vector.dimensions()

@@ -67,7 +67,7 @@ public record KeyLookup(
   /** Filters and projects the item of an entry, which is null if the item does not exist. */
   ReadItem evaluate(@Nullable Entry entry, Deadline deadline) {
     StoredItem item = StoredItem.ofNullable(entry);
-    return item == null || filter == null || filter.test(item.attributes(), deadline)
+    return item == null || filter == null || filter.test(item.json(), deadline)
         ? ReadItem.of(item, projection, deadline)
         : new ReadItem(null, item.size());
   }

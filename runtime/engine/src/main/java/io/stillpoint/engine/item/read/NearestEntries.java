@@ -8,13 +8,11 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.engine.item.read.SearchResult.Match;
 import io.stillpoint.format.entry.VectorEntry;
 import io.stillpoint.format.entry.VectorScorer;
-import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.format.table.VectorSchema;
 import io.stillpoint.protocol.expression.Projection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
-import java.util.Set;
 
 /** Scores the entries of a vector index, and keeps the nearest that match. Not thread-safe. */
 final class NearestEntries {
@@ -28,7 +26,6 @@ final class NearestEntries {
   private final VectorSchema schema;
   private final Deadline deadline;
   private final VectorScorer scorer;
-  private final Set<String> filterAttributes;
   private final PriorityQueue<Candidate> nearest = new PriorityQueue<>(NEAREST_FIRST.reversed());
   private long keptBytes;
   private long scanned;
@@ -39,7 +36,6 @@ final class NearestEntries {
     this.spec = spec;
     this.schema = schema;
     scorer = new VectorScorer(schema.distance(), spec.vector());
-    filterAttributes = spec.filterAttributes();
   }
 
   void offer(Entry entry) {
@@ -53,10 +49,7 @@ final class NearestEntries {
       return;
     }
     Bytes json = VectorEntry.json(value, schema);
-    if (spec.condition() == null
-        || spec.condition()
-            .filter()
-            .test(CanonicalJson.attributes(json, filterAttributes), deadline)) {
+    if (spec.condition() == null || spec.condition().filter().test(json, deadline)) {
       keep(new Candidate(rank, entry.key(), project(value, json, score)));
     }
   }
@@ -66,9 +59,9 @@ final class NearestEntries {
     if (projection == null) {
       return new Match(json, Bytes.EMPTY, score);
     }
-    Set<String> names = projection.attributes().all();
+    List<String> names = projection.attributes().mentioned();
     return new Match(
-        CanonicalJson.encode(projection.apply(CanonicalJson.attributes(json, names), deadline)),
+        projection.apply(json, deadline),
         names.contains(schema.attribute()) ? VectorEntry.vector(value, schema) : Bytes.EMPTY,
         score);
   }

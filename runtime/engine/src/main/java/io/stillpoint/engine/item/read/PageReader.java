@@ -17,7 +17,6 @@ import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -32,7 +31,6 @@ final class PageReader {
 
   private final ReadSource source;
   private final ResultSelection selection;
-  private final Set<String> filterAttributes;
   private final PageSpec spec;
   private final StorageEngine storage;
   private final ReadOffloader offloader;
@@ -69,7 +67,6 @@ final class PageReader {
     this.evaluator = evaluator;
     this.source = source;
     this.selection = ResultSelection.of(source, spec.select(), spec.filter(), spec.projection());
-    this.filterAttributes = spec.filter() == null ? Set.of() : spec.filter().attributes().all();
     this.readsValues = selection.needsValues(source);
     this.spec = spec;
     this.storage = storage;
@@ -299,8 +296,7 @@ final class PageReader {
         PageCharge.of(item.size(), sortKeyBytes, large && readsValues ? item.json() : null),
         storedBytes);
     scannedBytes += entrySize;
-    if (selection.filter() == null
-        || selection.filter().test(item.attributes(filterAttributes), deadline)) {
+    if (selection.filter() == null || selection.filter().test(item.json(), deadline)) {
       count++;
       if (!selection.countOnly()) {
         items.add(ReadItem.of(item, selection.projection(), deadline));

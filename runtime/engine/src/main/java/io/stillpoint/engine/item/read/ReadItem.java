@@ -2,7 +2,6 @@ package io.stillpoint.engine.item.read;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.protocol.expression.Projection;
 import io.stillpoint.protocol.model.StoredItem;
 import java.util.Objects;
@@ -23,10 +22,7 @@ public record ReadItem(@Nullable Bytes json, long size) {
     if (item == null) {
       return new ReadItem(null, 0);
     }
-    Bytes json =
-        projection == null
-            ? item.json()
-            : CanonicalJson.encode(projection.apply(item.attributes(), deadline));
+    Bytes json = projection == null ? item.json() : projection.apply(item.json(), deadline);
     return new ReadItem(json, item.size());
   }
 

@@ -94,7 +94,7 @@ public record SearchSpec(
     return new KeyRange.OfPartition(KeyCodec.encode(value), SortRange.ALL, false);
   }
 
-  Set<String> filterAttributes() {
+  private Set<String> filterAttributes() {
     return condition == null ? Set.of() : condition.filter().attributes().all();
   }
 }

@@ -52,7 +52,7 @@ final class IndexContributor implements WriteContributor {
         IndexEntries.changes(
             table,
             write.key(),
-            write.oldImage() == null ? null : write.oldImage().attributes(),
+            write.oldImage(),
             write.newImage(),
             plan.writeId(),
             change -> plan.add(change, write.table(), write.key()));

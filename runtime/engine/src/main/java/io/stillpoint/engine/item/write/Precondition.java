@@ -8,7 +8,6 @@ import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.Condition;
 import io.stillpoint.protocol.model.StoredItem;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +48,7 @@ public record Precondition(
     if (requiresAbsent && current != null) {
       throw new ServiceException(ErrorType.DUPLICATE_ITEM, "Duplicate primary key exists in table");
     }
-    if (condition != null
-        && !condition.test(current == null ? Map.of() : current.attributes(), deadline)) {
+    if (condition != null && !condition.test(current == null ? null : current.json(), deadline)) {
       throw new ConditionFailedException(returnsItem && current != null ? current.json() : null);
     }
   }

@@ -18,6 +18,7 @@ import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.validation.KeyValidation;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,17 +67,20 @@ public record UpdateAction(
   public Effect evaluate(TableDefinition table, @Nullable StoredItem current, Deadline deadline) {
     if (program == null) {
       StoredItem item = current == null ? StoredItem.of(key) : current;
-      return new Effect(
-          Change.Kind.PUT, item, new UpdateResult(item.attributes(), Map.of(), Map.of()));
+      return new Effect(Change.Kind.PUT, item, new UpdateResult(key, Map.of(), Map.of()));
     }
-    UpdateResult result =
-        program.apply(key, current == null ? null : current.attributes(), deadline);
-    if (result.item() == null) {
+    Set<String> names = IndexKeys.attributeNames(table.maintainedIndexes());
+    names.addAll(program.attributes().mentioned());
+    Map<String, AttributeValue> before = current == null ? null : current.attributes(names);
+    UpdateResult result = program.apply(key, before, deadline);
+    Map<String, AttributeValue> after = result.item();
+    if (after == null) {
       return new Effect(Change.Kind.CHECK, current, result);
     }
-    checkIndexKeys(table, result.item());
-    checkDepth(result.item().values(), 1);
-    StoredItem item = StoredItem.of(result.item());
+    checkIndexKeys(table, after);
+    checkDepth(after.values(), 1);
+    StoredItem item =
+        current == null ? StoredItem.of(after) : current.replace(requireNonNull(before), after);
     if (IndexEntries.exceedsItemSizeLimit(table, item)) {
       throw ServiceException.validation(UpdateProgram.TOO_LARGE);
     }

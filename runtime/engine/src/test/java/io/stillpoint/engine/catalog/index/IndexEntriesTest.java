@@ -163,7 +163,12 @@ class IndexEntriesTest {
     List<Change> changes = new ArrayList<>();
     EntryKey baseKey = ItemEntry.key(BASE, old == null ? item : old);
     IndexEntries.changes(
-        table, baseKey, old, item == null ? null : StoredItem.of(item), writeId, changes::add);
+        table,
+        baseKey,
+        old == null ? null : StoredItem.of(old),
+        item == null ? null : StoredItem.of(item),
+        writeId,
+        changes::add);
     return changes;
   }
 

@@ -283,7 +283,7 @@ class IndexBackfillTest {
               : Change.put(
                   table, Spaces.ITEMS, key, Expectation.unchanged(old), image.entryValue(key)));
       IndexEntries.changes(
-          definition, key, old == null ? null : attributes(old), image, writeId, changes::add);
+          definition, key, StoredItem.ofNullable(old), image, writeId, changes::add);
       Commits.commit(engine, new Batch(writeId, List.of(stored.at()), changes), deadline());
     }
 
@@ -376,7 +376,7 @@ class IndexBackfillTest {
         Map<EntryKey, Bytes> expected = new TreeMap<>();
         for (Entry item : space(stored, Spaces.ITEMS)) {
           Map<String, AttributeValue> attributes = attributes(item);
-          EntryKey key = IndexEntries.key(index, item.key(), attributes);
+          EntryKey key = IndexEntries.key(index, item.key(), StoredItem.of(attributes));
           if (key != null) {
             expected.put(
                 key,

@@ -30,7 +30,6 @@ import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.entry.IndexEntry;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
-import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
@@ -287,12 +286,7 @@ class IndexLifecycleTest {
           Change.put(
               table.id(), Spaces.ITEMS, key, Expectation.unchanged(old), image.entryValue(key)));
       IndexEntries.changes(
-          table.definition(),
-          key,
-          old == null ? null : CanonicalJson.decodeItem(ItemEntry.jsonBytes(old.value())),
-          image,
-          writeId,
-          changes::add);
+          table.definition(), key, StoredItem.ofNullable(old), image, writeId, changes::add);
       CommitOutcome outcome =
           Commits.commit(
               lease.service(),
