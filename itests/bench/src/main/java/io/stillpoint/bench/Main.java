@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,8 +47,8 @@ public final class Main implements Callable<Integer> {
       names = "--rows",
       split = ",",
       paramLabel = "NAME",
-      description = "For 'network': any of ${COMPLETION-CANDIDATES}. Default: all.")
-  List<NetworkBenchmark.Row> rows = new ArrayList<>(List.of(NetworkBenchmark.Row.values()));
+      description = "The measurements of 'network' or 'documents' to run. Default: all.")
+  List<String> rows = new ArrayList<>();
 
   @Mixin final WorkloadOptions workloadOptions = new WorkloadOptions();
 
@@ -63,7 +64,16 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("workloads", report -> new WorkloadBenchmark(workloadOptions, report).run());
     benchmarks.put("sharing", report -> SharingBenchmark.run(workloadOptions, report));
     benchmarks.put("production", report -> new ProductionBenchmark(workloadOptions, report).run());
-    benchmarks.put("network", report -> new NetworkBenchmark(workloadOptions, report).run(rows));
+    benchmarks.put(
+        "network",
+        report ->
+            new NetworkBenchmark(workloadOptions, report)
+                .run(selected(NetworkBenchmark.Row.values())));
+    benchmarks.put(
+        "documents",
+        report ->
+            new DocumentsBenchmark(workloadOptions, report)
+                .run(selected(DocumentsBenchmark.Row.values())));
     benchmarks.put("latency", report -> new LatencyBenchmark(workloadOptions, report).run());
     benchmarks.put("endurance", report -> new EnduranceBenchmark(workloadOptions, report).run());
     benchmarks.put("idle", report -> new ManyTablesBenchmark(workloadOptions, report).runIdle());
@@ -122,6 +132,11 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("update-cassandra", BundleUpdateBenchmark::runOnCassandra);
   }
 
+  /** Returns those of a benchmark's rows that {@code --rows} selects. */
+  private <R> List<R> selected(R[] all) {
+    return Stream.of(all).filter(row -> rows.isEmpty() || rows.contains(row.toString())).toList();
+  }
+
   public static void main(String[] args) {
     Main main = new Main();
     CommandLine command = new CommandLine(main).setCaseInsensitiveEnumValuesAllowed(true);
@@ -141,6 +156,18 @@ public final class Main implements Callable<Integer> {
       benchmarks.keySet().retainAll(names);
     } else if (!names.equals(List.of("all"))) {
       System.err.println("Unknown benchmark. Use 'all' or any of " + benchmarks.keySet());
+      return 2;
+    }
+    List<String> knownRows =
+        Stream.concat(
+                Stream.of(NetworkBenchmark.Row.values())
+                    .filter(row -> benchmarks.containsKey("network")),
+                Stream.of(DocumentsBenchmark.Row.values())
+                    .filter(row -> benchmarks.containsKey("documents")))
+            .map(Object::toString)
+            .toList();
+    if (!knownRows.containsAll(rows)) {
+      System.err.println("Unknown row. The selected benchmarks have the rows " + knownRows);
       return 2;
     }
     if (!workloadOptions.isValid()) {

@@ -21,7 +21,16 @@ final class Report {
 
   /** Compares contenders and prints each round. */
   Comparison compare(Contender... contenders) throws Exception {
-    return Comparison.run(List.of(contenders), out);
+    return Comparison.run(List.of(contenders), Comparison.ROUNDS, out);
+  }
+
+  /** Compares rates in only three rounds, and also prints each contender's median. */
+  Comparison compareRates(List<Contender> contenders) throws Exception {
+    Comparison rates = Comparison.run(contenders, 3, out);
+    for (int i = 0; i < contenders.size(); i++) {
+      line("%-20s median %,.0f/s", contenders.get(i).name(), rates.values(i).median());
+    }
+    return rates;
   }
 
   void heading(String format, Object... arguments) {

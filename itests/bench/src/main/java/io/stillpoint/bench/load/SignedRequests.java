@@ -26,6 +26,11 @@ import software.amazon.awssdk.identity.spi.AwsSessionCredentialsIdentity;
 
 /** Signs requests in advance, so that the client's cost is not measured. Bodies must be ASCII. */
 public record SignedRequests(URI endpoint, AwsCredentialsIdentity key) {
+  /** Signs with a made-up key, for a server that has no keys and so verifies no signature. */
+  public static SignedRequests unverified(URI endpoint) {
+    return new SignedRequests(endpoint, AwsCredentialsIdentity.create("local", "local"));
+  }
+
   /** Runs {@code key:create} with the given arguments. */
   public static SignedRequests withNewKey(ServerProcess server, List<String> arguments)
       throws IOException, InterruptedException {

@@ -16,13 +16,14 @@ public final class Comparison {
 
   private Comparison() {}
 
-  /** Warms up and measures two or more contenders, printing one line per round. */
-  public static Comparison run(List<Contender> contenders, PrintStream out) throws Exception {
+  /** Warms up and measures the contenders, printing one line per round. */
+  public static Comparison run(List<Contender> contenders, int rounds, PrintStream out)
+      throws Exception {
     for (Contender contender : contenders) {
       contender.warmUp().call();
     }
     Comparison comparison = new Comparison();
-    for (int round = 0; round < ROUNDS; round++) {
+    for (int round = 0; round < rounds; round++) {
       double[] values = new double[contenders.size()];
       String[] texts = new String[contenders.size()];
       for (int turn = 0; turn < contenders.size(); turn++) {
@@ -32,10 +33,15 @@ public final class Comparison {
         texts[index] = contenders.get(index).name() + " " + measurement.text();
       }
       comparison.rounds.add(values);
-      String ratio = Goal.formatNumber(values[0] / values[1]);
-      out.printf("  round %d: %s; ratio %s%n", round + 1, String.join("; ", texts), ratio);
+      String ratio = values.length > 1 ? "; ratio " + Goal.formatNumber(values[0] / values[1]) : "";
+      out.printf("  round %d: %s%s%n", round + 1, String.join("; ", texts), ratio);
     }
     return comparison;
+  }
+
+  /** Returns each round's result of a contender, given by its position in the list. */
+  public Samples values(int contender) {
+    return new Samples(rounds.stream().map(round -> round[contender]).toList());
   }
 
   /** Returns each round's ratio between two contenders, given by their positions in the list. */
