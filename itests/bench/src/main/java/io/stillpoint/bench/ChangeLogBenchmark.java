@@ -238,11 +238,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
 
   double restorableLagSeconds() throws Exception {
     double latest = System.currentTimeMillis() / 1e3;
-    String unused =
-        client.call(
-            "UpdateContinuousBackups",
-            json(
-                "{'TableName':'bench','PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':true}}"));
+    BenchTable.enableRecovery(client, "bench");
     double longest = 0;
     // Observe for longer than the goal, so that a stalled archive misses it.
     Instant end = Instant.now().plusSeconds(11);

@@ -1,8 +1,10 @@
 package io.stillpoint.bench;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.bench.load.Deliveries;
 import io.stillpoint.bench.load.Load;
 import io.stillpoint.bench.load.ProductionTable;
+import io.stillpoint.bench.measure.Contender.Measurement;
 import io.stillpoint.bench.measure.Goal;
 import io.stillpoint.bench.server.Await;
 import io.stillpoint.bench.server.ServerProcess;
@@ -93,18 +95,35 @@ record ItemsPerTrip(
   }
 
   void measureExpiry() throws Exception {
-    Instant firstExpiry = Instant.now().plus(warmUp);
-    Load.Request expiringPuts =
-        (connection, client, number) -> {
-          Instant expiry = Collections.max(List.of(firstExpiry, Instant.now()));
-          connection.call(
-              "PutItem", table.putRequest(ProductionTable.item((int) number, number, expiry)));
-          return 1;
-        };
-    try (Load writers = startPaced(expiringPuts)) {
+    try (Load writers = startPaced(expiringPuts(Instant.now().plus(warmUp)))) {
       Wait.pause(warmUp);
       compareWithWriters("TTL", writers, () -> writers.totalItems() - table.countItems());
     }
+  }
+
+  /** Fills the table during the warm-up, with items that all expire once the writers have ended. */
+  void measureExpiryBacklog() throws Exception {
+    Load.Request puts = expiringPuts(Instant.now().plus(warmUp).plusSeconds(3));
+    long written = Load.runFor(warmUp, table.client().endpoint(), MANY_CLIENTS, puts).items();
+    Await.until("TTL has begun", () -> table.countItems() < written);
+    long before = table.countItems();
+    long start = System.nanoTime();
+    Deadline end = Deadline.after(duration);
+    Await.until("the measurement ends", () -> end.hasPassed() || table.countItems() == 0);
+    long after = table.countItems();
+    double perSecond = Measurement.rate(before - after, start).value();
+    report.line("the backlog fell from %,d to %,d items", before, after);
+    evaluate("TTL without writers", perTrip(perSecond), " items per trip", 20);
+  }
+
+  /** Returns puts of new items, which expire at once, but not before the given time. */
+  private Load.Request expiringPuts(Instant firstExpiry) {
+    return (connection, client, number) -> {
+      Instant expiry = Collections.max(List.of(firstExpiry, Instant.now()));
+      connection.call(
+          "PutItem", table.putRequest(ProductionTable.item((int) number, number, expiry)));
+      return 1;
+    };
   }
 
   void measureTrigger(ServerProcess server) throws Exception {

@@ -74,6 +74,7 @@ public final class Main implements Callable<Integer> {
         report ->
             new DocumentsBenchmark(workloadOptions, report)
                 .run(selected(DocumentsBenchmark.Row.values())));
+    benchmarks.put("sizing", report -> new SizingBenchmark(workloadOptions, report).run());
     benchmarks.put("latency", report -> new LatencyBenchmark(workloadOptions, report).run());
     benchmarks.put("endurance", report -> new EnduranceBenchmark(workloadOptions, report).run());
     benchmarks.put("idle", report -> new ManyTablesBenchmark(workloadOptions, report).runIdle());

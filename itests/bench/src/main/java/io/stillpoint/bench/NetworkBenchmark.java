@@ -23,6 +23,7 @@ record NetworkBenchmark(WorkloadOptions options, Report report) {
     THROUGHPUT,
     SCALING,
     TTL,
+    BACKLOG,
     TRIGGER,
     BLOCKS,
     WAL;
@@ -63,6 +64,7 @@ record NetworkBenchmark(WorkloadOptions options, Report report) {
         case THROUGHPUT -> rates.measureWriters();
         case SCALING -> rates.measureScaling(deployment);
         case TTL -> rates.measureExpiry();
+        case BACKLOG -> rates.measureExpiryBacklog();
         case TRIGGER -> rates.measureTrigger(server);
         case BLOCKS ->
             new StorageCosts(report, backend, table, deployment.counters())

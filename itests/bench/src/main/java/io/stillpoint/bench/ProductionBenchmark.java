@@ -4,6 +4,8 @@ import io.stillpoint.bench.load.BenchTable;
 import io.stillpoint.bench.load.BulkLoader;
 import io.stillpoint.bench.load.SignedRequests;
 import io.stillpoint.bench.load.Wrk;
+import io.stillpoint.bench.measure.Comparison;
+import io.stillpoint.bench.measure.Goal;
 import io.stillpoint.bench.server.Client;
 import io.stillpoint.bench.server.Scratch;
 import io.stillpoint.bench.server.ServerProcess;
@@ -31,9 +33,6 @@ record ProductionBenchmark(WorkloadOptions options, Report report) {
   /** The requests are signed in advance. Only one put in so many leaves its item unchanged. */
   private static final int VERSIONS = 25;
 
-  private static final Duration WARM_UP = Duration.ofSeconds(20);
-  private static final Duration RUN = Duration.ofSeconds(10);
-
   void run() throws Exception {
     for (Backend backend : options.ownBackends()) {
       report.heading("production: %,d items and 32 connections on %s", ITEMS, backend);
@@ -49,6 +48,8 @@ record ProductionBenchmark(WorkloadOptions options, Report report) {
         BenchTable.createIndexedTable(client);
         BenchTable.load(client, "indexed", BulkLoader::indexedItem, PARTITIONS);
         BenchTable.enableFeatures(client, "indexed");
+        compareUnsigned(backend, client.endpoint(), folder);
+
         SignedRequests signer = SignedRequests.withNewKey(server, List.of("bench", "--role=admin"));
         signer.write(folder.resolve("puts"), "PutItem", ITEMS * VERSIONS, ProductionBenchmark::put);
         signer.write(folder.resolve("gets"), "GetItem", ITEMS, ProductionBenchmark::get);
@@ -59,10 +60,29 @@ record ProductionBenchmark(WorkloadOptions options, Report report) {
     }
   }
 
+  /** Isolates the cost of the table's features. The server must not have a key yet. */
+  private void compareUnsigned(Backend backend, URI endpoint, Scratch folder) throws Exception {
+    SignedRequests requests = SignedRequests.unverified(endpoint);
+    requests.write(
+        folder.resolve("unsigned"), "PutItem", ITEMS * VERSIONS, ProductionBenchmark::put);
+    Wrk production = new Wrk(endpoint, "@" + folder.resolve("unsigned"), PARTITIONS);
+    Wrk plain = new Wrk(endpoint, "put", PARTITIONS);
+    Duration round = options.durationOr(5);
+    Comparison rates =
+        report.compareRates(
+            List.of(
+                production.contender("unsigned production", 0, options.warmUpOr(20), round),
+                plain.contender("unsigned plain", 0, round, round)));
+    if (backend == Backend.POSTGRES) {
+      report.evaluate(
+          Goal.atLeast("Production PutItem on postgres", "plain", 0.45), rates.ratios(0, 1));
+    }
+  }
+
   private void measure(String name, URI endpoint, String operation) throws Exception {
     Wrk load = new Wrk(endpoint, operation, PARTITIONS);
-    load.run(WARM_UP);
-    report.line("%-20s %s", name, load.run(RUN));
+    load.run(options.warmUpOr(20));
+    report.line("%-20s %s", name, load.run(options.durationOr(10)));
   }
 
   /** Each version has other keys in both indexes, and another expiry time. */

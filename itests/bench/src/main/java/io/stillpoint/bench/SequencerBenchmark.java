@@ -64,11 +64,21 @@ record SequencerBenchmark(Report report, String build) {
     Wrk.Result writes =
         new Wrk(stream.client().endpoint(), operation, PARTITIONS)
             .run(RUN, connections, Wrk.newRunId());
+    double seconds = sequenceBacklog(stream);
+    String load = operation + " on " + connections + " connections";
+    report.line(
+        "%s: %,.0f items/s, %d requests failed", load, writes.perSecond() * items, writes.failed());
+    report.evaluate(
+        Goal.atMost("Backlog after " + load + ", " + stream.backend(), "s", 1), seconds);
+  }
+
+  /** Sequences all earlier writes, and returns the seconds that this took. */
+  static double sequenceBacklog(ChangeLogBenchmark stream) throws Exception {
     long start = System.nanoTime();
     for (int attempt = 1; ; attempt++) {
       try {
         stream.latestIterators();
-        break;
+        return (System.nanoTime() - start) / 1e9;
       } catch (IOException e) {
         // A long backlog outlasts the request.
         if (attempt == 20) {
@@ -76,12 +86,6 @@ record SequencerBenchmark(Report report, String build) {
         }
       }
     }
-    double seconds = (System.nanoTime() - start) / 1e9;
-    String load = operation + " on " + connections + " connections";
-    report.line(
-        "%s: %,.0f items/s, %d requests failed", load, writes.perSecond() * items, writes.failed());
-    report.evaluate(
-        Goal.atMost("Backlog after " + load + ", " + stream.backend(), "s", 1), seconds);
   }
 
   private void measureArchiver(ChangeLogBenchmark stream) throws Exception {

@@ -94,9 +94,7 @@ public final class BenchTable {
   public static void enableFeatures(Client client, String table)
       throws IOException, InterruptedException {
     String name = "{\"TableName\":\"" + table + "\",";
-    client.call(
-        "UpdateContinuousBackups",
-        name + "\"PointInTimeRecoverySpecification\":{\"PointInTimeRecoveryEnabled\":true}}");
+    enableRecovery(client, table);
     client.call(
         "UpdateTimeToLive",
         name + "\"TimeToLiveSpecification\":{\"AttributeName\":\"t\",\"Enabled\":true}}");
@@ -104,6 +102,15 @@ public final class BenchTable {
         "UpdateTable",
         name
             + "\"StreamSpecification\":{\"StreamEnabled\":true,\"StreamViewType\":\"NEW_AND_OLD_IMAGES\"}}");
+  }
+
+  public static void enableRecovery(Client client, String table)
+      throws IOException, InterruptedException {
+    client.call(
+        "UpdateContinuousBackups",
+        Json.json(
+            "{'TableName':'%s','PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':true}}",
+            table));
   }
 
   /** Waits until a table is ACTIVE. */

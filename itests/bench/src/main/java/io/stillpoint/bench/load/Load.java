@@ -2,6 +2,7 @@ package io.stillpoint.bench.load;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.support.concurrent.Wait;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -97,6 +98,15 @@ public final class Load implements AutoCloseable {
   /** Starts clients that each send a request as soon as they have the previous response. */
   public static Load atFullSpeed(URI server, int clients, Request request) {
     return new Load(server, SocketFactory.getDefault(), clients, 0, request);
+  }
+
+  /** Sends at full speed for some time, and returns once the last request has ended. */
+  public static Period runFor(Duration time, URI server, int clients, Request request)
+      throws IOException, InterruptedException {
+    try (Load load = atFullSpeed(server, clients, request)) {
+      Wait.pause(time);
+      return load.finishAfter(0);
+    }
   }
 
   public static Load paced(URI server, int clients, double perSecond, Request request) {

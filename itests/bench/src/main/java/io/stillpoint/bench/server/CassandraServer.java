@@ -15,15 +15,28 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a temporary Cassandra node that syncs every write. Methods that need a keyspace use the one
- * most recently chosen by {@link #configureAsDefault}.
+ * Runs a temporary Cassandra cluster that syncs every write. Methods that need a keyspace use the
+ * one most recently chosen by {@link #configureAsDefault}.
  */
 public final class CassandraServer implements AutoCloseable {
-  private final CassandraCluster cluster = CassandraCluster.startForBenchmark();
+  private final CassandraCluster cluster;
   private int keyspaceCount;
 
   /** Null without an added delay. */
   private @Nullable DelayProxy proxy;
+
+  public CassandraServer() {
+    cluster = CassandraCluster.startForBenchmark();
+  }
+
+  /** Starts nodes with small heaps, each of which has a replica of everything. */
+  public CassandraServer(int nodes) throws ReflectiveOperationException {
+    // The fixture's public clusters of several nodes lack fsync and the optimizing compiler.
+    var constructor =
+        CassandraCluster.class.getDeclaredConstructor(int.class, List.class, String[].class);
+    constructor.setAccessible(true);
+    cluster = constructor.newInstance(nodes, List.of("-Xms1G", "-Xmx1G"), new String[0]);
+  }
 
   /** Adds a delay to each round trip of the instances that are configured after this call. */
   public void addDelay(Duration delay) throws IOException {

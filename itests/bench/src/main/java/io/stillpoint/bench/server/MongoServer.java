@@ -16,15 +16,23 @@ import org.bson.Document;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a temporary one-member replica set. Methods that need a database use the one most recently
- * created by {@link #configureAsDefault}.
+ * Runs a temporary replica set. Methods that need a database use the one most recently created by
+ * {@link #configureAsDefault}.
  */
 public final class MongoServer implements AutoCloseable, StorageCounters {
-  private final ReplicaSet replicas = new ReplicaSet(1, "--wiredTigerCacheSizeGB=2");
+  private final ReplicaSet replicas;
   private int databaseCount;
 
   /** Null without an added delay. */
   private @Nullable DelayProxy proxy;
+
+  public MongoServer() {
+    this(1);
+  }
+
+  public MongoServer(int members) {
+    replicas = new ReplicaSet(members, "--wiredTigerCacheSizeGB=2");
+  }
 
   /** Adds a delay to each round trip of the instances that are configured after this call. */
   public void addDelay(Duration delay) throws IOException {

@@ -162,6 +162,12 @@ public final class PostgresServer implements AutoCloseable, StorageCounters {
     return queryLong("SELECT sum(pg_total_relation_size(relid)) FROM pg_stat_user_tables");
   }
 
+  /** Returns the parent of the server's other processes. */
+  public ProcessHandle postmaster() throws IOException {
+    String pid = Files.readAllLines(folder.resolve("data/postmaster.pid")).get(0);
+    return ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+  }
+
   public int port() {
     return server.getPort();
   }

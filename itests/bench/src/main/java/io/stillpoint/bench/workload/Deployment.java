@@ -7,6 +7,7 @@ import io.stillpoint.bench.server.CassandraServer;
 import io.stillpoint.bench.server.Instances;
 import io.stillpoint.bench.server.MongoServer;
 import io.stillpoint.bench.server.PostgresServer;
+import io.stillpoint.bench.server.ProcessTrees;
 import io.stillpoint.bench.server.Scratch;
 import io.stillpoint.bench.server.ServerKind;
 import io.stillpoint.bench.server.ServerProcess;
@@ -110,18 +111,40 @@ public final class Deployment implements Closeable {
       throws Exception {
     switch (backend) {
       case POSTGRES -> counters = startPostgres(delay, postgresSettings);
-      case MONGODB -> {
-        MongoServer mongo = new MongoServer();
-        resources.push(mongo::close);
-        mongo.addDelay(delay);
-        mongo.configureAsHome(folder);
-        counters = mongo;
-      }
-      case CASSANDRA -> startCassandra(delay);
+      case MONGODB -> counters = startMongoAsHome(1, delay);
+      case CASSANDRA -> startCassandra(new CassandraServer(), delay);
       default -> throw new IllegalArgumentException("Servers cannot share " + backend);
     }
+    return startWithBackupStore();
+  }
+
+  /** Like {@link #startEmpty}, but with three replicas on MongoDB and Cassandra. */
+  public ServerProcess startReplicated() throws Exception {
+    switch (backend) {
+      case MONGODB -> startMongoAsHome(3, Duration.ZERO);
+      case CASSANDRA -> startCassandra(new CassandraServer(3), Duration.ZERO);
+      default -> {
+        Callable<BackendInstance> unused = startDatabase(folder);
+      }
+    }
+    return startWithBackupStore();
+  }
+
+  /** Returns the processes of the database, if no other deployment is running. SQLite has none. */
+  public ProcessTrees databaseProcesses(ServerProcess server) throws IOException {
+    // PostgreSQL detaches itself from this JVM.
+    return new ProcessTrees(
+        postgres != null
+            ? List.of(postgres.postmaster())
+            : ProcessHandle.current()
+                .children()
+                .filter(child -> child.pid() != server.pid())
+                .toList());
+  }
+
+  private ServerProcess startWithBackupStore() throws IOException, InterruptedException {
     Files.writeString(
-        dataFolder().resolve("etc/io.stillpoint.backup.cfg"),
+        Files.createDirectories(dataFolder().resolve("etc")).resolve("io.stillpoint.backup.cfg"),
         "store=" + Files.createDirectories(backupStore()) + "\n");
     return startServer(folder);
   }
@@ -151,7 +174,7 @@ public final class Deployment implements Closeable {
     return server;
   }
 
-  /** Returns the backup store of a shared deployment. */
+  /** Returns the backup store of a shared or replicated deployment. */
   public Path backupStore() {
     return folder.resolve("store");
   }
@@ -224,7 +247,7 @@ public final class Deployment implements Closeable {
         yield mongo::open;
       }
       case CASSANDRA -> {
-        CassandraServer cassandra = startCassandra(Duration.ZERO);
+        CassandraServer cassandra = startCassandra(new CassandraServer(), Duration.ZERO);
         yield () -> cassandra.open(Interceptor.NONE);
       }
     };
@@ -239,8 +262,16 @@ public final class Deployment implements Closeable {
     return postgres;
   }
 
-  private CassandraServer startCassandra(Duration delay) throws Exception {
-    CassandraServer cassandra = new CassandraServer();
+  private MongoServer startMongoAsHome(int members, Duration delay) throws IOException {
+    MongoServer mongo = new MongoServer(members);
+    resources.push(mongo::close);
+    mongo.addDelay(delay);
+    mongo.configureAsHome(folder);
+    return mongo;
+  }
+
+  private CassandraServer startCassandra(CassandraServer cassandra, Duration delay)
+      throws IOException {
     resources.push(cassandra::close);
     cassandra.addDelay(delay);
     cassandra.configureAsDefault(folder);
