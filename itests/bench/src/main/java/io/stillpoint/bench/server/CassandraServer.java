@@ -26,16 +26,12 @@ public final class CassandraServer implements AutoCloseable {
   private @Nullable DelayProxy proxy;
 
   public CassandraServer() {
-    cluster = CassandraCluster.startForBenchmark();
+    this(1);
   }
 
-  /** Starts nodes with small heaps, each of which has a replica of everything. */
-  public CassandraServer(int nodes) throws ReflectiveOperationException {
-    // The fixture's public clusters of several nodes lack fsync and the optimizing compiler.
-    var constructor =
-        CassandraCluster.class.getDeclaredConstructor(int.class, List.class, String[].class);
-    constructor.setAccessible(true);
-    cluster = constructor.newInstance(nodes, List.of("-Xms1G", "-Xmx1G"), new String[0]);
+  /** Starts nodes that each have a replica of everything. */
+  public CassandraServer(int nodes) {
+    cluster = CassandraCluster.startForBenchmark(nodes);
   }
 
   /** Adds a delay to each round trip of the instances that are configured after this call. */
