@@ -33,6 +33,14 @@ public interface Envelope {
    */
   default void onAuthenticated() {}
 
+  /**
+   * Runs a short task exactly once, on the thread that will write the response, and so after the
+   * same wait. If the transport has stopped, the caller runs the task. Must not block.
+   */
+  default void runOnWriter(Runnable task) {
+    task.run();
+  }
+
   /** Returns the size to which a compressed body may inflate. The default is DynamoDB's limit. */
   default int maxBodyBytes() {
     return 16 << 20;

@@ -99,6 +99,19 @@ final class Exchange extends AtomicReference<Response>
     }
   }
 
+  /** Runs a task on the connection's event loop or, if that has stopped, at once. Thread-safe. */
+  void runOnEventLoop(Runnable task) {
+    if (connection.inEventLoop()) {
+      task.run();
+      return;
+    }
+    try {
+      connection.execute(task);
+    } catch (RejectedExecutionException stopped) {
+      task.run();
+    }
+  }
+
   @Override
   public void run() {
     connection.onResponse(this);

@@ -29,6 +29,11 @@ record HttpEnvelope(HttpRequest request, boolean isLoopback, int maxBodyBytes, E
     exchange.authenticated = true;
   }
 
+  @Override
+  public void runOnWriter(Runnable task) {
+    exchange.runOnEventLoop(task);
+  }
+
   /** Omits the headers and the query string, with which the request could be sent again. */
   @Override
   public String toString() {

@@ -374,9 +374,18 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       respond(errorResponse(failure));
     }
 
+    /**
+     * Keeps the tickets while the response waits for the transport. A busy account's responses
+     * delay those of others there, and the bulkhead reacts only to delays that it sees.
+     */
     private void complete(Response response) {
       memory.close();
-      admission.release(requireNonNull(tickets), () -> respond(response));
+      Runnable end = () -> admission.release(requireNonNull(tickets), () -> respond(response));
+      if (envelope == null) {
+        end.run();
+      } else {
+        envelope.runOnWriter(end);
+      }
     }
 
     private Response errorResponse(Throwable failure) {
