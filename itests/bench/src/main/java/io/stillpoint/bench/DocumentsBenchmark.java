@@ -79,6 +79,9 @@ record DocumentsBenchmark(WorkloadOptions options, Report report) {
   }
 
   void run(List<Row> rows) throws Exception {
+    if (rows.isEmpty()) {
+      return;
+    }
     Map<Backend, Double> batchRates = new EnumMap<>(Backend.class);
     for (Backend backend : options.ownBackends()) {
       report.heading("documents: %,d orders and 32 connections on %s", Orders.COUNT, backend);

@@ -11,6 +11,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -159,6 +160,7 @@ public final class Main implements Callable<Integer> {
       System.err.println("Unknown benchmark. Use 'all' or any of " + benchmarks.keySet());
       return 2;
     }
+    rows.replaceAll(row -> row.toLowerCase(Locale.ROOT));
     List<String> knownRows =
         Stream.concat(
                 Stream.of(NetworkBenchmark.Row.values())

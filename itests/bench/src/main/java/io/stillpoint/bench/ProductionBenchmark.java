@@ -2,9 +2,11 @@ package io.stillpoint.bench;
 
 import io.stillpoint.bench.load.BenchTable;
 import io.stillpoint.bench.load.BulkLoader;
+import io.stillpoint.bench.load.ProductionTable;
 import io.stillpoint.bench.load.SignedRequests;
 import io.stillpoint.bench.load.Wrk;
 import io.stillpoint.bench.measure.Comparison;
+import io.stillpoint.bench.measure.Contender;
 import io.stillpoint.bench.measure.Goal;
 import io.stillpoint.bench.server.Client;
 import io.stillpoint.bench.server.Scratch;
@@ -48,7 +50,7 @@ record ProductionBenchmark(WorkloadOptions options, Report report) {
         BenchTable.createIndexedTable(client);
         BenchTable.load(client, "indexed", BulkLoader::indexedItem, PARTITIONS);
         BenchTable.enableFeatures(client, "indexed");
-        compareUnsigned(backend, client.endpoint(), folder);
+        compareWithPlainTable(backend, client, folder);
 
         SignedRequests signer = SignedRequests.withNewKey(server, List.of("bench", "--role=admin"));
         signer.write(folder.resolve("puts"), "PutItem", ITEMS * VERSIONS, ProductionBenchmark::put);
@@ -61,7 +63,9 @@ record ProductionBenchmark(WorkloadOptions options, Report report) {
   }
 
   /** Isolates the cost of the table's features. The server must not have a key yet. */
-  private void compareUnsigned(Backend backend, URI endpoint, Scratch folder) throws Exception {
+  private void compareWithPlainTable(Backend backend, Client client, Scratch folder)
+      throws Exception {
+    URI endpoint = client.endpoint();
     SignedRequests requests = SignedRequests.unverified(endpoint);
     requests.write(
         folder.resolve("unsigned"), "PutItem", ITEMS * VERSIONS, ProductionBenchmark::put);
@@ -71,7 +75,16 @@ record ProductionBenchmark(WorkloadOptions options, Report report) {
     Comparison rates =
         report.compareRates(
             List.of(
-                production.contender("unsigned production", 0, options.warmUpOr(20), round),
+                Contender.timed(
+                    "unsigned production",
+                    options.warmUpOr(20),
+                    round,
+                    time -> {
+                      Wrk.Result puts = production.run(time);
+                      // Its background work must not slow the plain table's round.
+                      new ProductionTable(client, "indexed").awaitArchive();
+                      return puts.throughput();
+                    }),
                 plain.contender("unsigned plain", 0, round, round)));
     if (backend == Backend.POSTGRES) {
       report.evaluate(

@@ -79,11 +79,8 @@ record SizingBenchmark(WorkloadOptions options, Report report) {
     if (!database.roots().isEmpty()) {
       double idleCores = idle.database() / idle.elapsed();
       report.line(
-          "database (nodes: %d): %.3f CPU ms per put; %.3f without the %.0f ms a second that it uses when idle",
-          database.roots().size(),
-          busy.database() / puts.items(),
-          (busy.database() - idleCores * busy.elapsed()) / puts.items(),
-          idleCores * 1e3);
+          "database (nodes: %d): %.3f CPU ms per put; %.0f ms a second after the load",
+          database.roots().size(), busy.database() / puts.items(), idleCores * 1e3);
       if (idleCores > MAX_IDLE_CORES) {
         report.line(
             "The database had not settled, so these times are unreliable. Raise --warm-up.");

@@ -37,7 +37,7 @@ public interface Envelope {
    * Runs a short task exactly once, on the thread that will write the response, and so after the
    * same wait. If the transport has stopped, the caller runs the task. Must not block.
    */
-  default void runOnWriter(Runnable task) {
+  default void runOnResponseThread(Runnable task) {
     task.run();
   }
 

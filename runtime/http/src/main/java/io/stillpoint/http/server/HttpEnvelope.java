@@ -30,7 +30,7 @@ record HttpEnvelope(HttpRequest request, boolean isLoopback, int maxBodyBytes, E
   }
 
   @Override
-  public void runOnWriter(Runnable task) {
+  public void runOnResponseThread(Runnable task) {
     exchange.runOnEventLoop(task);
   }
 

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.http.server.RawClient.RawResponse;
 import java.net.URI;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,6 +74,21 @@ class StopTest extends ServerTest {
     assertEquals(List.of(), threads());
     // A late response must be harmless.
     pending.respond("{}");
+  }
+
+  /** The engine returns its tickets in such a task, so a lost one would shrink its limit. */
+  @Test
+  void runsEnginesTaskOnEventLoopOrAfterStopOnCaller() throws Exception {
+    start("stopTimeoutMillis", 200);
+    connect().send(post("Wait", "{}"));
+    Envelope envelope = engine.next().request().envelope();
+    BlockingQueue<Thread> runners = new LinkedBlockingQueue<>();
+    envelope.runOnResponseThread(() -> runners.add(Thread.currentThread()));
+    assertTrue(runners.take().getName().startsWith(HttpServer.THREAD_NAME));
+
+    server().close();
+    envelope.runOnResponseThread(() -> runners.add(Thread.currentThread()));
+    assertEquals(Thread.currentThread(), runners.poll());
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.UpdateProgram;
 import java.nio.BufferOverflowException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +33,15 @@ public final class StoredItem {
   /** The most JSON per byte of size: in a set, a number of two bytes can have 132 characters. */
   private static final int MAX_EXPANSION = 70;
 
+  /** Some names, and those of the attributes that exist. Never modified. */
+  private record Part(Set<String> names, Map<String, AttributeValue> attributes) {}
+
   private final long size;
   private @Nullable Map<String, AttributeValue> attributes;
+
+  /** The attributes decoded last. A write asks for its index keys several times. */
+  private @Nullable Part part;
+
   private @Nullable Bytes json;
   private @Nullable Bytes entryValue;
 
@@ -89,14 +97,21 @@ public final class StoredItem {
 
   /** Returns the named top-level attributes that exist, without parsing the others. */
   public Map<String, AttributeValue> attributes(Set<String> names) {
-    if (attributes == null) {
-      return CanonicalJson.attributes(json(), names);
-    }
+    Map<String, AttributeValue> known = attributes == null ? decodeAtLeast(names) : attributes;
     Map<String, AttributeValue> named = new HashMap<>();
     for (String name : names) {
-      named.computeIfAbsent(name, attributes::get);
+      named.computeIfAbsent(name, known::get);
     }
     return named;
+  }
+
+  private Map<String, AttributeValue> decodeAtLeast(Set<String> names) {
+    Part known = part;
+    if (known == null || !known.names().containsAll(names)) {
+      known = new Part(new HashSet<>(names), CanonicalJson.attributes(json(), names));
+      part = known;
+    }
+    return known.attributes();
   }
 
   /** Returns one top-level attribute, or null if it is absent, without parsing the others. */
@@ -135,17 +150,22 @@ public final class StoredItem {
   /**
    * Returns an updated item, without decoding the attributes that stay.
    *
-   * @param before a result of {@link #attributes(Set)}
-   * @param after what takes the place of those attributes. Each of its names was asked for
+   * @param names the attributes to replace or remove
+   * @param after the new values of some of those, which the caller must not modify afterward
    * @throws ServiceException VALIDATION if the item would be too large to store
    */
-  public StoredItem replace(Map<String, AttributeValue> before, Map<String, AttributeValue> after) {
-    long newSize = size - ItemSize.of(before) + ItemSize.of(after);
+  public StoredItem replace(Set<String> names, Map<String, AttributeValue> after) {
+    if (!names.containsAll(after.keySet())) {
+      throw new IllegalArgumentException("an attribute is not among those to replace");
+    }
+    long newSize = size - ItemSize.of(attributes(names)) + ItemSize.of(after);
     if (newSize > ItemSize.MAX_ITEM_SIZE) {
       throw ServiceException.validation(UpdateProgram.TOO_LARGE);
     }
     try {
-      return of(newSize, CanonicalJson.replace(json(), before.keySet(), after, MAX_JSON_BYTES));
+      StoredItem item = of(newSize, CanonicalJson.replace(json(), names, after, MAX_JSON_BYTES));
+      item.part = new Part(new HashSet<>(names), after);
+      return item;
     } catch (BufferOverflowException e) {
       throw notStorable();
     }

@@ -17,6 +17,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -231,8 +232,9 @@ class ExpressionPropertyTest {
           outcome(
               text,
               program -> {
-                var named = stored.attributes(program.attributes().all());
-                return stored.replace(named, program.apply(Map.of(), named, LATER).item());
+                Set<String> names = program.attributes().all();
+                return stored.replace(
+                    names, program.apply(Map.of(), stored.attributes(names), LATER).item());
               }),
           context(text + " of " + old));
     }

@@ -56,7 +56,7 @@ public final class IndexEntries {
       return;
     }
     Bytes digest = KeyCodec.digest(baseKey);
-    Set<String> names = IndexKeys.attributeNames(indexes);
+    Set<String> names = IndexKeys.indexedAttributes(indexes);
     Map<String, AttributeValue> oldKeys = old == null ? null : old.attributes(names);
     Map<String, AttributeValue> newKeys = item == null ? null : item.attributes(names);
     for (IndexDefinition index : indexes) {
@@ -83,7 +83,7 @@ public final class IndexEntries {
   }
 
   private static Map<String, AttributeValue> keyAttributes(IndexDefinition index, StoredItem item) {
-    return item.attributes(IndexKeys.attributeNames(List.of(index)));
+    return item.attributes(IndexKeys.indexedAttributes(List.of(index)));
   }
 
   private static @Nullable EntryKey key(
@@ -130,7 +130,7 @@ public final class IndexEntries {
     if (all && index.vector() == null) {
       return item;
     }
-    Set<String> names = IndexKeys.attributeNames(List.of(index));
+    Set<String> names = IndexKeys.indexedAttributes(List.of(index));
     table.key().attributes().forEach(attribute -> names.add(attribute.name()));
     names.addAll(index.projection().nonKeyAttributes());
     Map<String, AttributeValue> projected =

@@ -48,7 +48,7 @@ public final class IndexKeys {
   }
 
   /** Returns a new set of the attributes that decide whether and where indexes have an item. */
-  public static Set<String> attributeNames(List<IndexDefinition> indexes) {
+  public static Set<String> indexedAttributes(List<IndexDefinition> indexes) {
     Set<String> names = new HashSet<>();
     for (IndexDefinition index : indexes) {
       index.attributes().forEach(attribute -> names.add(attribute.name()));

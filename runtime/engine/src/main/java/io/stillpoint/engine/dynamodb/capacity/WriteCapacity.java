@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.engine.catalog.index.IndexEntries;
 import io.stillpoint.engine.catalog.index.Vectors;
 import io.stillpoint.engine.item.write.WriteResult;
+import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.ItemSize;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
@@ -13,6 +14,7 @@ import io.stillpoint.format.table.VectorSchema;
 import io.stillpoint.protocol.model.StoredItem;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -84,13 +86,15 @@ public final class WriteCapacity {
     List<String> counted = new ArrayList<>();
     for (IndexDefinition index : table.maintainedIndexes()) {
       VectorSchema vector = index.vector();
-      if (vector != null
-          && !counted.contains(vector.attribute())
-          && Vectors.hasVector(vector, item.attributes(Set.of(vector.attribute())))) {
+      if (vector == null || counted.contains(vector.attribute())) {
+        continue;
+      }
+      Map<String, AttributeValue> attributes = item.attributes(Set.of(vector.attribute()));
+      if (Vectors.hasVector(vector, attributes)) {
         counted.add(vector.attribute());
         size +=
             (long) Float.BYTES * vector.dimensions()
-                - ItemSize.of(requireNonNull(item.attribute(vector.attribute())));
+                - ItemSize.of(requireNonNull(attributes.get(vector.attribute())));
       }
     }
     return size;

@@ -384,7 +384,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       if (envelope == null) {
         end.run();
       } else {
-        envelope.runOnWriter(end);
+        envelope.runOnResponseThread(end);
       }
     }
 

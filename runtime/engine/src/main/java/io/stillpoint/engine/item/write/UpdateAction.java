@@ -69,18 +69,17 @@ public record UpdateAction(
       StoredItem item = current == null ? StoredItem.of(key) : current;
       return new Effect(Change.Kind.PUT, item, new UpdateResult(key, Map.of(), Map.of()));
     }
-    Set<String> names = IndexKeys.attributeNames(table.maintainedIndexes());
+    Set<String> names = IndexKeys.indexedAttributes(table.maintainedIndexes());
     names.addAll(program.attributes().mentioned());
-    Map<String, AttributeValue> before = current == null ? null : current.attributes(names);
-    UpdateResult result = program.apply(key, before, deadline);
+    UpdateResult result =
+        program.apply(key, current == null ? null : current.attributes(names), deadline);
     Map<String, AttributeValue> after = result.item();
     if (after == null) {
       return new Effect(Change.Kind.CHECK, current, result);
     }
     checkIndexKeys(table, after);
     checkDepth(after.values(), 1);
-    StoredItem item =
-        current == null ? StoredItem.of(after) : current.replace(requireNonNull(before), after);
+    StoredItem item = current == null ? StoredItem.of(after) : current.replace(names, after);
     if (IndexEntries.exceedsItemSizeLimit(table, item)) {
       throw ServiceException.validation(UpdateProgram.TOO_LARGE);
     }

@@ -8,14 +8,17 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.item.write.Commits;
+import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.Response;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -109,6 +112,37 @@ class AsyncOutcomesTest {
     for (CompletableFuture<Response> response : responses) {
       assertEquals(200, status(response));
     }
+  }
+
+  /** A transport whose writing thread is busy until the test runs its tasks. */
+  private record BusyTransport(String query, boolean isLoopback, BlockingQueue<Runnable> tasks)
+      implements Envelope {
+    @Override
+    public List<String> headers(String name) {
+      return List.of();
+    }
+
+    @Override
+    public void runOnResponseThread(Runnable task) {
+      tasks.add(task);
+    }
+  }
+
+  @Test
+  @Tag("RT-13")
+  void keepsTicketWhileResponseWaitsForTransport() throws Exception {
+    BusyTransport transport = new BusyTransport("", true, new LinkedBlockingQueue<>());
+    CompletableFuture<Response> response = new CompletableFuture<>();
+    Bytes body = Bytes.utf8(GET.replace('\'', '"'));
+    server
+        .engine()
+        .handler()
+        .handle(new Request(Client.CALLER, "GetItem", body, "id", transport), response::complete);
+    Runnable end = transport.tasks().poll(10, TimeUnit.SECONDS);
+    assertEquals(1, server.backends.bulkhead(Server.INSTANCE).inFlight(), "tickets in use");
+    end.run();
+    assertEquals(200, status(response));
+    assertEquals(0, server.backends.bulkhead(Server.INSTANCE).inFlight(), "tickets in use");
   }
 
   @Test
