@@ -18,6 +18,7 @@ import io.stillpoint.format.table.Projection;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.model.StoredItem;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -56,7 +57,7 @@ public final class IndexEntries {
       return;
     }
     Bytes digest = KeyCodec.digest(baseKey);
-    Set<String> names = IndexKeys.indexedAttributes(indexes);
+    Set<String> names = namedAttributes(table, indexes);
     Map<String, AttributeValue> oldKeys = old == null ? null : old.attributes(names);
     Map<String, AttributeValue> newKeys = item == null ? null : item.attributes(names);
     for (IndexDefinition index : indexes) {
@@ -77,13 +78,32 @@ public final class IndexEntries {
     }
   }
 
-  /** Returns the key of an item's index entry, or null if the item is not in the index. */
-  public static @Nullable EntryKey key(IndexDefinition index, EntryKey baseKey, StoredItem item) {
-    return key(index, baseKey, KeyCodec.digest(baseKey), keyAttributes(index, item));
+  /**
+   * Returns a new set of the attributes that some of a table's indexes name: keys, vectors and the
+   * lists of projections. Ask an item for those of all indexes first, so that it is scanned once.
+   */
+  public static Set<String> namedAttributes(TableDefinition table, List<IndexDefinition> indexes) {
+    Set<String> names = new HashSet<>();
+    for (IndexDefinition index : indexes) {
+      table.key().attributes().forEach(attribute -> names.add(attribute.name()));
+      index.attributes().forEach(attribute -> names.add(attribute.name()));
+      names.addAll(index.projection().nonKeyAttributes());
+      if (index.vector() != null) {
+        names.add(index.vector().attribute());
+      }
+    }
+    return names;
   }
 
-  private static Map<String, AttributeValue> keyAttributes(IndexDefinition index, StoredItem item) {
-    return item.attributes(IndexKeys.indexedAttributes(List.of(index)));
+  /** Returns the key of an item's index entry, or null if the item is not in the index. */
+  public static @Nullable EntryKey key(
+      TableDefinition table, IndexDefinition index, EntryKey baseKey, StoredItem item) {
+    return key(index, baseKey, KeyCodec.digest(baseKey), namedBy(table, index, item));
+  }
+
+  private static Map<String, AttributeValue> namedBy(
+      TableDefinition table, IndexDefinition index, StoredItem item) {
+    return item.attributes(namedAttributes(table, List.of(index)));
   }
 
   private static @Nullable EntryKey key(
@@ -130,11 +150,8 @@ public final class IndexEntries {
     if (all && index.vector() == null) {
       return item;
     }
-    Set<String> names = IndexKeys.indexedAttributes(List.of(index));
-    table.key().attributes().forEach(attribute -> names.add(attribute.name()));
-    names.addAll(index.projection().nonKeyAttributes());
     Map<String, AttributeValue> projected =
-        new HashMap<>(all ? item.attributes() : item.attributes(names));
+        new HashMap<>(all ? item.attributes() : namedBy(table, index, item));
     if (index.vector() != null) {
       String name = index.vector().attribute();
       AttributeValue.L vector = (AttributeValue.L) requireNonNull(projected.get(name));
@@ -154,7 +171,7 @@ public final class IndexEntries {
     long total = item.size();
     for (IndexDefinition index : table.indexes()) {
       if (index.kind() == IndexDefinition.Kind.LOCAL
-          && IndexKeys.isIndexed(index, keyAttributes(index, item))) {
+          && IndexKeys.isIndexed(index, namedBy(table, index, item))) {
         total += projected(table, index, item).size();
       }
     }

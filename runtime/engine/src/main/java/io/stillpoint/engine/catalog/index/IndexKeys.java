@@ -10,7 +10,6 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.ReferencedAttributes;
 import io.stillpoint.protocol.validation.EmptyKeyException;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,18 +44,6 @@ public final class IndexKeys {
 
   private static List<String> names(KeySchema key) {
     return key.attributes().stream().map(KeyAttribute::name).toList();
-  }
-
-  /** Returns a new set of the attributes that decide whether and where indexes have an item. */
-  public static Set<String> indexedAttributes(List<IndexDefinition> indexes) {
-    Set<String> names = new HashSet<>();
-    for (IndexDefinition index : indexes) {
-      index.attributes().forEach(attribute -> names.add(attribute.name()));
-      if (index.vector() != null) {
-        names.add(index.vector().attribute());
-      }
-    }
-    return names;
   }
 
   /** Returns whether an item has valid values for an index's key attributes and vector. */

@@ -71,7 +71,7 @@ public final class WriteCapacity {
   /** Returns an item's entry in an index, or null if the item is null or not indexed. */
   private static @Nullable ProjectedEntry entryOf(
       TableDefinition table, IndexDefinition index, EntryKey baseKey, @Nullable StoredItem item) {
-    EntryKey key = item == null ? null : IndexEntries.key(index, baseKey, item);
+    EntryKey key = item == null ? null : IndexEntries.key(table, index, baseKey, item);
     return item == null || key == null
         ? null
         : new ProjectedEntry(key, IndexEntries.projected(table, index, item));

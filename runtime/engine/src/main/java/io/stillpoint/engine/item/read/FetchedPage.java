@@ -63,7 +63,8 @@ record FetchedPage(
     if (item.writeId().equals(IndexEntry.read(entry.value()).baseWriteId())) {
       return new Row(entry, image);
     }
-    EntryKey key = IndexEntries.key(source.requireIndex(), item.key(), image);
+    EntryKey key =
+        IndexEntries.key(source.table().definition(), source.requireIndex(), item.key(), image);
     if (key == null || !isInRange(key) || isInLaterPage(key)) {
       return null;
     }

@@ -69,7 +69,7 @@ public record UpdateAction(
       StoredItem item = current == null ? StoredItem.of(key) : current;
       return new Effect(Change.Kind.PUT, item, new UpdateResult(key, Map.of(), Map.of()));
     }
-    Set<String> names = IndexKeys.indexedAttributes(table.maintainedIndexes());
+    Set<String> names = IndexEntries.namedAttributes(table, table.maintainedIndexes());
     names.addAll(program.attributes().mentioned());
     UpdateResult result =
         program.apply(key, current == null ? null : current.attributes(names), deadline);

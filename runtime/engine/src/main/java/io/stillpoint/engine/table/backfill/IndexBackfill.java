@@ -218,7 +218,7 @@ final class IndexBackfill {
   private static @Nullable Entry indexEntry(
       TableDefinition table, IndexDefinition index, Entry item) {
     StoredItem image = StoredItem.of(item);
-    EntryKey key = IndexEntries.key(index, item.key(), image);
+    EntryKey key = IndexEntries.key(table, index, item.key(), image);
     return key == null
         ? null
         : new Entry(

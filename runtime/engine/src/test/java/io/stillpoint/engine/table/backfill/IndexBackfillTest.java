@@ -376,7 +376,7 @@ class IndexBackfillTest {
         Map<EntryKey, Bytes> expected = new TreeMap<>();
         for (Entry item : space(stored, Spaces.ITEMS)) {
           Map<String, AttributeValue> attributes = attributes(item);
-          EntryKey key = IndexEntries.key(index, item.key(), StoredItem.of(attributes));
+          EntryKey key = IndexEntries.key(definition, index, item.key(), StoredItem.of(attributes));
           if (key != null) {
             expected.put(
                 key,
