@@ -212,7 +212,11 @@ class HomeMoveTest {
   void serverThatWasPausedFollowsMoveBeforeItsNextCall() {
     SwapServer server = startWithTable();
     SwapServer paused = startSecondServer();
-    move(server, "right", step -> {});
+    // The server's background threads still run. An open lease keeps them from aborting the move.
+    try (var store = paused.deployment.metadata.lease()) {
+      assertEquals("local", store.properties().name());
+      move(server, "right", step -> {});
+    }
     paused.clock.advance(Duration.ofSeconds(6));
     try (var store = paused.deployment.metadata.lease()) {
       assertEquals("right", store.properties().name());
