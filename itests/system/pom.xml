@@ -212,14 +212,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- Many of these tests wait for leases and heartbeats, so three JVMs leave two cores partly idle. -->
-    <profile>
-      <id>full</id>
-      <properties>
-        <integration.test.forks>6</integration.test.forks>
-      </properties>
-    </profile>
-  </profiles>
 </project>
