@@ -21,7 +21,8 @@ final class ItemRequest {
     exchange = request.exchange();
     body = request.body();
     Actor operator = request.operator().actor();
-    sender = new Items.Sender(operator.user(), operator.address(), text("account"));
+    sender =
+        new Items.Sender(operator.source(), operator.user(), operator.address(), text("account"));
     if (!sender.account().matches("\\d{12}")) {
       throw new HttpException(400, "An account ID has 12 digits.");
     }

@@ -13,11 +13,15 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface Items {
-  /** An operator, as the audit trail names them, and the account whose tables they use. */
-  record Sender(String user, String address, String account) {}
+  /**
+   * An operator, as the audit trail names them, and the account whose tables they use.
+   *
+   * @param source {@code console} or {@code shell}
+   */
+  record Sender(String source, String user, String address, String account) {}
 
   /**
-   * Asks for one page of a PartiQL SELECT.
+   * Asks for one page of a PartiQL statement.
    *
    * @param parameters a JSON array with the values of its question marks; null if it has none
    * @param limit the most items to read, including those that a filter drops
@@ -41,6 +45,9 @@ public interface Items {
    * statement but SELECT.
    */
   String select(Sender sender, Query query);
+
+  /** Like {@link #select}, but runs INSERT, UPDATE and DELETE too. */
+  String execute(Sender sender, Query query);
 
   Opened open(Sender sender, String table, String key);
 

@@ -51,6 +51,15 @@ public final class ItemAdmin implements Items {
 
   @Override
   public String select(Sender sender, Query query) {
+    return run(sender, query, Role.READ_ONLY);
+  }
+
+  @Override
+  public String execute(Sender sender, Query query) {
+    return run(sender, query, Role.READ_WRITE);
+  }
+
+  private String run(Sender sender, Query query, Role role) {
     String table = "";
     Result result = Result.FAILED;
     try {
@@ -67,12 +76,12 @@ public final class ItemAdmin implements Items {
       BoundStatement statement =
           statements.bind(ExecuteStatement.from(JsonFields.parse(body).object()).statement());
       table = statement.table().name();
-      if (!statement.isSelect()) {
+      if (role == Role.READ_ONLY && !statement.isSelect()) {
         result = Result.DENIED;
         throw new AdminException(
             "The statement field is read-only: it runs only SELECT statements.");
       }
-      Bytes page = client(sender, Role.READ_ONLY).send("ExecuteStatement", body);
+      Bytes page = client(sender, role).send("ExecuteStatement", body);
       result = Result.DONE;
       // Adds a member without parsing the page. A table's name needs no escapes.
       return "{\"TableName\":\"" + table + "\"," + page.slice(1, page.length()).utf8();
@@ -227,7 +236,7 @@ public final class ItemAdmin implements Items {
   }
 
   private LocalClient client(Sender sender, Role role) {
-    return LocalClient.of(handler, sender.account(), "console", role, sender.address());
+    return LocalClient.of(handler, sender.account(), sender.source(), role, sender.address());
   }
 
   private static Bytes body(String table, Map<String, Json> members) {
@@ -267,7 +276,8 @@ public final class ItemAdmin implements Items {
   }
 
   private static void audit(Sender sender, String operation, String table, Result result) {
-    new AuditEvent(new Actor("console", sender.user(), sender.address()), operation, table, result)
+    new AuditEvent(
+            new Actor(sender.source(), sender.user(), sender.address()), operation, table, result)
         .with("account", sender.account())
         .record();
   }

@@ -25,7 +25,8 @@ class ItemAdminTest {
 
   private void run(String statement) {
     items.select(
-        new Items.Sender("root", "", "000000000000"), new Items.Query(statement, null, 1, null));
+        new Items.Sender("console", "root", "", "000000000000"),
+        new Items.Query(statement, null, 1, null));
   }
 
   @Test
