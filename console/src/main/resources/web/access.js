@@ -4,7 +4,7 @@ import { SignIn, close } from './dialogs.js';
 import { Explainer } from './explain.js';
 import * as format from './format.js';
 import { currentUser, showDialog } from './store.js';
-import { button, caption, card, chip, el, empty, h, paged, problem, table, withData } from './ui.js';
+import { button, caption, card, chip, el, empty, h, paged, problem, table, when, withData } from './ui.js';
 
 const DENIALS_PER_PAGE = 10;
 
@@ -22,7 +22,7 @@ function policyButton(name, json) {
 const denialList = (denials) => (denials.length === 0
   ? empty('No denials', 'No policy has denied a request since this server started.')
   : paged('denials', denials, DENIALS_PER_PAGE, (rows) => table(rows, {
-    Time: (denial) => format.time(denial.time),
+    Time: (denial) => when(denial.time),
     Sender: (denial) => [format.visible(denial.sender), caption(denial.sourceIp)],
     Action: (denial) => denial.action,
     Resource: (denial) => shortArn(denial.resource),

@@ -1,10 +1,11 @@
 // The entry point: navigation, the frame around each page, and the polling loop.
 
 import { AccessPage } from './access.js';
-import { BackendsPage } from './backends.js';
+import { BackupsPage } from './backups.js';
 import { Modal, SignIn, showSignIn } from './dialogs.js';
 import * as format from './format.js';
 import { HealthPage, healthBadge, healthBanner } from './health.js';
+import { InstancesPage } from './instances.js';
 import { ItemsPage } from './items.js';
 import { JobsPage } from './jobs.js';
 import { MigrationsPage } from './migrations.js';
@@ -12,36 +13,56 @@ import { OverviewPage } from './overview.js';
 import { PluginsPage } from './plugins.js';
 import { PollerPage } from './poller.js';
 import { RecoveryPage } from './recovery.js';
+import { RequestsPage } from './requests.js';
 import { ServersPage } from './servers.js';
 import { currentUser, dialog, onChange, poll, resources, showDialog, signIn, signOut, trackUse, used } from './store.js';
 import { TablePage } from './table.js';
 import { TablesPage } from './tables.js';
-import { button, el, h, notice, render, withData } from './ui.js';
+import { button, el, h, notice, render, timeSwitch, withData } from './ui.js';
 
 const TICK_MILLIS = 100;
 
 const root = /** @type {HTMLElement} */ (document.getElementById('app'));
 
-/** A page polls the resources that it shows, and those in `reads`. An `ofTable` view serves #page/ACCOUNT/TABLE. */
-const PAGES = [
-  { title: 'Overview', view: OverviewPage },
-  { title: 'Tables', view: TablesPage, ofTable: TablePage, reads: ['backends', 'metrics'] },
-  { title: 'Items', view: ItemsPage, ofTable: ItemsPage },
-  { title: 'Access', view: AccessPage },
-  { title: 'Recovery', view: RecoveryPage, reads: ['tables', 'backends'] },
-  { title: 'Migrations', view: MigrationsPage },
-  { title: 'Jobs', view: JobsPage },
-  { title: 'Servers', view: ServersPage },
-  { title: 'Backends', view: BackendsPage },
-  { title: 'Plugins', view: PluginsPage },
-  { title: 'Poller', view: PollerPage },
-  { title: 'Health', view: HealthPage },
-];
+/**
+ * The pages, by the task that they serve. A page polls the resources that it shows, and those in `reads`. An `ofTable`
+ * view serves #page/ACCOUNT/TABLE.
+ * @type {Record<string, { title: string, view: any, ofTable?: any, reads?: string[], needsDev?: boolean }[]>}
+ */
+const GROUPS = {
+  Monitor: [
+    { title: 'Overview', view: OverviewPage },
+    { title: 'Requests', view: RequestsPage, needsDev: true },
+    { title: 'Jobs', view: JobsPage },
+    { title: 'Health', view: HealthPage },
+  ],
+  Data: [
+    { title: 'Tables', view: TablesPage, ofTable: TablePage, reads: ['metrics'] },
+    { title: 'Items', view: ItemsPage, ofTable: ItemsPage },
+    { title: 'Migrations', view: MigrationsPage },
+  ],
+  Backups: [
+    { title: 'Backups', view: BackupsPage, reads: ['tables', 'backends'] },
+    { title: 'Recovery', view: RecoveryPage },
+  ],
+  Storage: [
+    { title: 'Instances', view: InstancesPage },
+    { title: 'Poller', view: PollerPage },
+    { title: 'Plugins', view: PluginsPage },
+    { title: 'Servers', view: ServersPage },
+  ],
+  Access: [{ title: 'Access', view: AccessPage }],
+};
+
+const PAGES = Object.values(GROUPS).flat();
 
 const hashOf = (page) => `#${page.title.toLowerCase()}`;
 
+/** A page keeps its own state after the question mark. */
+const path = () => location.hash.split('?')[0];
+
 function currentRoute() {
-  const [, hash, account, name] = /^(#\w+)(?:\/(\d{12})\/([\w.-]{3,255}))?$/.exec(location.hash) ?? [];
+  const [, hash, account, name] = /^(#\w+)(?:\/(\d{12})\/([\w.-]{3,255}))?$/.exec(path()) ?? [];
   const page = PAGES.find((each) => hashOf(each) === hash) ?? PAGES[0];
   const view = (name && page.ofTable) || page.view;
   return { page, view, account, name, title: view === TablePage ? format.tableName(account, name) : page.title };
@@ -50,13 +71,20 @@ function currentRoute() {
 const brand = () => el('.brand', el('img', { src: 'logo.svg', alt: '' }), 'Stillpoint');
 
 function topBar(current) {
-  const link = (page) => el('a', { href: hashOf(page), 'aria-current': page === current ? 'page' : null }, page.title);
+  const link = ([task, pages]) => el('a', { href: hashOf(pages[0]), 'aria-current': pages.includes(current) || null }, task);
   return el('header.top',
     brand(),
-    el('nav', PAGES.map(link)),
+    el('nav', { 'aria-label': 'Tasks' }, Object.entries(GROUPS).map(link)),
     el('.account',
       el('span', currentUser() ? `Signed in as ${currentUser()}` : 'Read-only'),
       currentUser() ? button('Sign out', signOut) : button('Sign in', showSignIn)));
+}
+
+function tabs(current) {
+  const pages = Object.values(GROUPS).find((group) => group.includes(current)) ?? [];
+  return el('nav.tabs', { 'aria-label': 'Pages' }, pages
+    .filter((page) => !page.needsDev || resources.session.data.development)
+    .map((page) => el('a', { href: hashOf(page), 'aria-current': page === current ? 'page' : null }, page.title)));
 }
 
 function frame({ page, view, account, name, title }) {
@@ -70,9 +98,11 @@ function frame({ page, view, account, name, title }) {
   return [
     topBar(page),
     el('main.stack',
-      el('.title', el('h1', { tabindex: -1 }, title), el('span.caption', location.host), healthBadge()),
+      el('.title', tabs(page), el('span.caption', location.host), timeSwitch(), healthBadge()),
+      // The current tab already shows a page's own title.
+      el(title === page.title ? 'h1.unseen' : 'h1', { tabindex: -1 }, title),
       banner,
-      h(view, { key: location.hash, account, name })),
+      h(view, { key: path(), account, name })),
     dialog && h(Modal, null, dialog),
   ];
 }

@@ -1,7 +1,7 @@
 // The frame of all dialogs, signing in, and the dialogs that change swaps.
 
 import * as format from './format.js';
-import { currentUser, post, resources, showDialog, signIn } from './store.js';
+import { currentUser, may, post, resources, showDialog, signIn, use } from './store.js';
 import { Component, button, chip, el, h, notice, table } from './ui.js';
 
 export const close = () => showDialog(null);
@@ -34,6 +34,10 @@ export class Form extends Component {
         el(danger ? 'button.danger' : 'button.primary', { disabled }, busy ? 'Working…' : action))));
   }
 }
+
+/** Replaces the open dialog with what its command has printed. */
+export const showOutput = (title, output) => showDialog(
+  h(Form, { key: 'output', title, action: 'Close', cancel: null, submit: close }, el('pre', output)));
 
 const dataOption = (folder) => (folder ? ` --data '${folder.replaceAll("'", "'\\''")}'` : '');
 
@@ -85,8 +89,15 @@ export class Modal extends Component {
   }
 }
 
+/** Returns whether a table with a status has items that can be read. */
+export const isServing = (status) => ['ACTIVE', 'UPDATING'].includes(status);
+
+const targetsFor = (tables) => (use('backends').data ?? [])
+  .map((instance) => instance.summary)
+  .filter(({ instance, status }) => status === 'SERVING' && tables.every((row) => row.instance !== instance));
+
 /** Starts a swap of `tables`, but only after a dry run for the chosen target has passed. */
-export class MoveTables extends Component {
+class MoveTables extends Component {
   async submit(target, passed) {
     const { tables } = this.props;
     const request = {
@@ -105,9 +116,7 @@ export class MoveTables extends Component {
   }
 
   render({ tables }, { target: chosen, allowVolatile, dryRun }) {
-    const targets = (resources.backends.data ?? [])
-      .map((instance) => instance.summary)
-      .filter(({ instance }) => tables.every((row) => row.instance !== instance));
+    const targets = targetsFor(tables);
     const target = chosen ?? targets[0]?.instance;
     const blockers = [...new Set(dryRun?.plans.flatMap((plan) => plan.blockers))];
     const passed = dryRun && blockers.length === 0;
@@ -118,7 +127,6 @@ export class MoveTables extends Component {
       disabled: !target,
       submit: () => this.submit(target, passed),
     };
-    if (!target) return h(Form, form, el('p', 'There is no other instance to move to. Add one under Backends.'));
     return h(Form, form,
       el('p', 'Requests continue during the copy. Writes pause briefly at cutover, and you can revert afterwards.'),
       el('label.field', 'Target instance',
@@ -142,6 +150,20 @@ export class MoveTables extends Component {
       blockers.map((text) => notice('bad', text)),
       passed && notice('good', 'The dry run passed. Nothing has changed yet.'));
   }
+}
+
+const isInSwap = ({ account, name }) =>
+  use('swaps').data?.some((swap) => swap.state !== 'ENDED' && swap.account === account && swap.table === name);
+
+/** Returns whether a swap of these tables could start. The dry run checks the rest. */
+export const canMove = (tables) => may('ADMINISTER', 'MOVE_TABLES') && targetsFor(tables).length > 0
+  && tables.every((row) => row.status === 'ACTIVE' && !isInSwap(row));
+
+export function moveButton(tables) {
+  const ask = () => showDialog(h(MoveTables, { tables }));
+  return canMove(tables) && (tables.length === 1
+    ? button('Move', ask, 'plain', { 'aria-label': `Move ${format.tableName(tables[0].account, tables[0].name)}` })
+    : button(`Move ${tables.length} tables`, ask, 'primary'));
 }
 
 const SWAP_ACTIONS = {

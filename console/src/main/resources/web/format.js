@@ -11,6 +11,17 @@ export const rate = orUnknown((value) => (value < 100 ? String(Number(value.toFi
 export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
 export const time = orUnknown((instant) => `${new Date(instant).toISOString().slice(0, 19)}Z`);
 
+const relativeTimes = new Intl.RelativeTimeFormat('en-US', { style: 'short' });
+
+/** @type {[Intl.RelativeTimeFormatUnit, number][]} */
+const UNIT_SECONDS = [['day', 86_400], ['hour', 3600], ['minute', 60], ['second', 1]];
+
+/** Formats a time by its distance in seconds, which is negative for the past. */
+export function relative(seconds) {
+  const [unit, size] = UNIT_SECONDS.find(([, length]) => Math.abs(seconds) >= 2 * length) ?? [];
+  return unit && size ? relativeTimes.format(Math.trunc(seconds / size), unit) : 'just now';
+}
+
 /** Turns a constant such as CATCHING_UP into "Catching up". */
 export const words = (name) => name.charAt(0).toUpperCase() + name.slice(1).toLowerCase().replaceAll('_', ' ');
 

@@ -2,7 +2,7 @@
 
 import { Form, close } from './dialogs.js';
 import { mayEdit } from './item-dialogs.js';
-import { post, showDialog } from './store.js';
+import { may, post, showDialog } from './store.js';
 import { Component, button, el, h, notice } from './ui.js';
 
 function field(setting, values) {
@@ -75,7 +75,7 @@ class EditInstance extends Component {
 }
 
 export const addButton = ({ backends }) =>
-  button('Add instance', () => showDialog(h(EditInstance, { backends })), 'primary');
+  may('ADMINISTER') && button('Add instance', () => showDialog(h(EditInstance, { backends })), 'primary');
 
 /** Returns the buttons for an instance, or nothing if a file or an option defines it. */
 export function instanceButtons({ instances, backends }, name) {
@@ -85,7 +85,7 @@ export function instanceButtons({ instances, backends }, name) {
     submit: () => post('instances/remove', { name }).then(close),
   };
   const action = (label, dialog) => button(label, () => showDialog(dialog), 'plain', { 'aria-label': `${label} ${name}` });
-  return existing && [
+  return existing && may('ADMINISTER') && [
     action('Change', h(EditInstance, { backends, existing })),
     action('Remove', h(Form, removal, el('p', 'All servers stop using it. Its database is not deleted.'))),
   ];

@@ -3,8 +3,8 @@
 import { swapButton } from './dialogs.js';
 import * as format from './format.js';
 import { cancelButton } from './recovery-dialogs.js';
-import { use } from './store.js';
-import { badge, bar, caption, card, chip, el, empty, paged, problem, table, tableLink, withData } from './ui.js';
+import { may, now, use } from './store.js';
+import { badge, bar, caption, card, chip, el, empty, paged, problem, table, tableLink, when, withData } from './ui.js';
 
 const PAGE_SIZE = 20;
 const RECENT_MILLIS = 600_000;
@@ -60,7 +60,8 @@ function swapRow(swap, swaps) {
       el('.caption', route, members.length > 1 && ` with ${format.plural(members.length - 1, 'other')}`)),
     badge(swap.needsRecovery ? 'NEEDS_RECOVERY' : state),
     el('div', swapProgress(swap), problem(swap.problem)),
-    el('.actions', swap.actions.map((action) => swapButton(action.toLowerCase(), members))));
+    el('.actions', swap.actions.filter((action) => may('ADMINISTER', action === 'BACK' ? 'MOVE_TABLES' : 'VIEW'))
+      .map((action) => swapButton(action.toLowerCase(), members))));
 }
 
 function jobRow(job) {
@@ -69,23 +70,28 @@ function jobRow(job) {
     stateOf(job),
     el('div',
       job.finished || ['CONTINUOUS', 'HALTED'].includes(job.stage)
-        ? caption(amount(job), `Started ${format.time(job.startedAt)}`)
+        ? caption(amount(job), ['Started ', when(job.startedAt)])
         : progressBar(format.words(job.state), job.progress),
       problem(job.problem)),
-    el('.actions', job.actions.includes('CANCEL') && cancelButton(job)));
+    el('.actions', job.actions.includes('CANCEL') && may('ADMINISTER') && cancelButton(job)));
 }
 
-/** Lists the open swaps and jobs that pass a test, and the last ended job if it is recent or failed. May be null. */
-export function recentJobs(test) {
+/** Returns a row for each open swap and job that passes a test, and for the last ended job if it is recent or failed. */
+export function jobRows(test) {
   const isRoutine = (job) => job.stage === 'CONTINUOUS' && !job.problem;
   const jobs = use('jobs').data?.filter((job) => test(job) && !isRoutine(job)) ?? [];
   const last = jobs.findLast((job) => job.finished && job.kind !== 'swap');
-  const matters = last && (last.stage === 'FAILED' || Date.now() - Date.parse(last.startedAt) < RECENT_MILLIS);
+  const matters = last && (last.stage === 'FAILED' || now() - Date.parse(last.startedAt) < RECENT_MILLIS);
   const swaps = use('swaps').data ?? [];
-  const rows = [
+  return [
     ...swaps.filter((swap) => swap.state !== 'ENDED' && test(swap)).map((swap) => swapRow(swap, swaps)),
     ...[...runningFirst(jobs), ...(matters ? [last] : [])].map(jobRow),
   ];
+}
+
+/** Shows the jobRows in a card, or returns null if there are none. */
+export function recentJobs(test) {
+  const rows = jobRows(test);
   return rows.length === 0 ? null : card('Jobs', el('a', { href: '#jobs' }, 'All jobs'),
     withData('jobs', () => paged('recent', rows, PAGE_SIZE / 4, (page) => page)));
 }
@@ -109,8 +115,8 @@ function endedSwaps(swaps) {
     Table: (swap) => [nameOf(swap), problem(swap.problem)],
     Outcome: (swap) => (swap.cutovers === 0 ? 'Aborted' : `Finished after ${format.plural(swap.cutovers, 'cutover')}`),
     'Served by': (swap) => chip(swap.servingInstance),
-    '#Started': (swap) => format.time(swap.startedAt),
-    '#Ended': (swap) => format.time(swap.updatedAt),
+    '#Started': (swap) => when(swap.startedAt),
+    '#Ended': (swap) => when(swap.updatedAt),
   });
 }
 
@@ -123,7 +129,7 @@ function endedJobs(jobs) {
     Outcome: stateOf,
     '#Items': (job) => !isRollout(job) && format.count(job.progress.done),
     '#Size': (job) => job.bytes > 0 && format.bytes(job.bytes),
-    '#Started': (job) => format.time(job.startedAt),
+    '#Started': (job) => when(job.startedAt),
   }));
 }
 

@@ -3,7 +3,7 @@
 import * as format from './format.js';
 import { progressBar } from './jobs.js';
 import { use } from './store.js';
-import { badge, bar, caption, card, chip, el, empty, paged, problem, tableLink, withData } from './ui.js';
+import { badge, bar, caption, card, chip, el, empty, paged, problem, tableLink, when, withData } from './ui.js';
 
 const PAGE_SIZE = 20;
 
@@ -24,7 +24,7 @@ function progress({ state, progress: scanned, compared, differences }) {
   if (['COPYING', 'COMPARING'].includes(state)) return progressBar(format.words(state), scanned);
   return [
     bar('progressbar', 'Copy', 1, ['STOPPED', 'UNAVAILABLE', 'UNSIGNED'].includes(state) ? 'bad' : 'good'),
-    compared ? caption(`Compared ${format.time(compared)}`, `${format.plural(differences, 'item')} repaired`)
+    compared ? caption(['Compared ', when(compared)], `${format.plural(differences, 'item')} repaired`)
       : caption('Not compared yet'),
   ];
 }

@@ -1,6 +1,6 @@
-import { backendTable } from './backends.js';
 import { Chart } from './chart.js';
 import * as format from './format.js';
+import { instanceTable } from './instances.js';
 import { activity } from './jobs.js';
 import { traffic, use } from './store.js';
 import { badge, card, chip, el, empty, h, notice, table, tile, withData } from './ui.js';
@@ -79,7 +79,7 @@ export function OverviewPage() {
       tile('p99 latency', format.duration(recent.p99)),
       tile('Server errors per second', format.rate(recent.serverErrors), recent.serverErrors ? 'bad' : 'plain')),
     el('.columns', chart(THROUGHPUT, 'Requests per second'), chart(LATENCY, 'Time in the engine')),
-    card('Backends', el('a', { href: '#backends' }, 'Details'), withData('backends', backendTable)),
+    card('Instances', el('a', { href: '#instances' }, 'Details'), withData('backends', instanceTable)),
     card('Operations', 'Last 10 seconds', withData('requests', operations)),
   ];
 }

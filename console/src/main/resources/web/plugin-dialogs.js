@@ -2,10 +2,10 @@
 
 import { Form, close } from './dialogs.js';
 import * as format from './format.js';
-import { post, resources, showDialog, upload } from './store.js';
+import { may, post, resources, showDialog, upload } from './store.js';
 import { Component, bar, button, el, facts, h } from './ui.js';
 
-/** Holds the `error` of the latest action from this page. */
+/** Holds the `error` of the latest action from this page, and the `subject`: its bundle or instance. */
 export const lastAction = {};
 
 /** Shortens the path of an uploaded jar in a message to its name. */
@@ -22,13 +22,12 @@ const FLAGS = ['discard', 'yes', 'upgrade-schema', 'local'];
 
 const box = (name, text, required = true) => el('label.check', el('input', { type: 'checkbox', name, required }), text);
 
-function begin(action, request, fields) {
-  lastAction.error = null;
+function begin(action, subject, request, fields) {
+  Object.assign(lastAction, { subject, error: null });
   close();
-  document.getElementById('changes')?.scrollIntoView();
   const flags = Object.fromEntries(FLAGS.map((flag) => [flag, fields.has(flag)]));
   post(`plugins/${action}`, { ...request, ...flags, 'no-wait': ROLLED_OUT.includes(action) })
-    .catch((error) => (lastAction.error = error.message));
+    .catch((error) => Object.assign(lastAction, { subject, error: withoutUploadFolder(error.message) }));
 }
 
 /** Asks for the confirmations that the shell takes as --discard and --yes. */
@@ -58,12 +57,13 @@ export function actionButton(action, name, label, instances) {
   const danger = ['stop', 'uninstall'].includes(action);
   const shipped = action === 'shipped';
   const command = { clear: 'lift', shipped: 'rollback' }[action] ?? action;
-  const submit = (fields) => begin(command, { name, shipped }, fields);
+  const submit = (fields) => begin(command, name, { name, shipped }, fields);
   const ask = () => showDialog(h(Form, { title: `${phrase} ${label}?`, action: verb, danger, submit },
     el('p', effect),
     shipped && box('local', 'Pin it on this server only', false),
     (danger || command === 'rollback') && confirmations(instances, action === 'stop')));
-  return button(verb, ask, 'plain', { key: action, 'aria-label': `${phrase} ${label}` });
+  const allowed = ROLLED_OUT.includes(command) ? may('ADMINISTER', 'INSTALL_CODE') : may('ADMINISTER');
+  return allowed && button(verb, ask, 'plain', { key: action, 'aria-label': `${phrase} ${label}` });
 }
 
 /** Uploads a jar, shows what it is, and then installs it or updates its bundle, which must be any `expected` one. */
@@ -90,7 +90,7 @@ export class UploadJar extends Component {
     const instances = resources.backends.data.map(({ summary }) => summary)
       .filter(({ bundle }) => bundle.split(' ')[0] === jar.bundle);
     const verb = old ? 'Update' : 'Install';
-    const submit = (fields) => begin(verb.toLowerCase(), { upload: id }, fields);
+    const submit = (fields) => begin(verb.toLowerCase(), old?.bundle, { upload: id }, fields);
     return h(Form, { key: 'review', title: `${verb} ${jar.backend}?`, action: `${verb} now`, submit },
       el('p', 'This changes all servers. ', old
         ? 'Requests pause briefly, and open snapshots end. If the new version does not serve, the old one is restored.'

@@ -3,8 +3,8 @@
 import * as format from './format.js';
 import { rollouts } from './jobs.js';
 import { UploadJar, actionButton, lastAction, signers, withoutUploadFolder } from './plugin-dialogs.js';
-import { showDialog } from './store.js';
-import { badge, button, card, chip, el, empty, h, notice, problem, withData } from './ui.js';
+import { may, showDialog } from './store.js';
+import { badge, button, card, chip, el, empty, h, notice, problem, when, withData } from './ui.js';
 
 // RequestSuspensions.DEFAULT_TIMEOUT
 const MAX_WAIT_MILLIS = 25_000;
@@ -27,6 +27,11 @@ const OWNERS = {
 
 const owner = (plugin) => OWNERS[plugin.owner] ?? `Owned by ${plugin.files.join(', ')}`;
 
+/** Shows the failure of the latest action on a bundle or instance. An installation has no subject. */
+const failureOf = (subject) => lastAction.subject === subject && lastAction.error && notice('bad', lastAction.error);
+
+const mayUpload = (status) => status.mayUpload && may('ADMINISTER', 'INSTALL_CODE');
+
 function pluginRow(plugin, status, instances) {
   const own = instances.map(({ summary }) => summary).filter(({ bundle }) => bundle.split(' ')[0] === plugin.bundle);
   const action = (name) => actionButton(name, plugin.bundle, plugin.backend, own);
@@ -39,19 +44,21 @@ function pluginRow(plugin, status, instances) {
       own.length === 0 ? 'No instances' : own.map(({ instance }) => [chip(instance), ' ']),
       el('.caption', signers(plugin)),
       el('.caption', owner(plugin)),
-      plugin.notes.map((note) => el('.caption', note))),
+      plugin.notes.map((note) => el('.caption', note)),
+      failureOf(plugin.bundle)),
     el('.actions',
-      changeable && status.mayUpload &&
+      changeable && mayUpload(status) &&
         button('Update', update, 'plain', { 'aria-label': `Update ${plugin.backend}` }),
       action(plugin.state === 'ACTIVE' ? 'stop' : 'start'),
-      changeable && action('rollback'),
+      changeable && plugin.hasPrevious && action('rollback'),
       plugin.shipped && (plugin.owner !== 'DISTRIBUTION' || plugin.notes.length > 0) && action('shipped'),
       changeable && !own.some((row) => row.home) && action('uninstall')));
 }
 
 function installed(status, instances) {
-  const install = status.mayUpload && button('Install', () => showDialog(h(UploadJar, null)), 'primary');
+  const install = mayUpload(status) && button('Install', () => showDialog(h(UploadJar, null)), 'primary');
   return card('Installed', [TRUST[status.trust], install],
+    failureOf(undefined),
     status.installed.length === 0
       ? empty('No backend is installed')
       : status.installed.map((plugin) => pluginRow(plugin, status, instances)),
@@ -83,7 +90,7 @@ function changeRow(change) {
   const tone = { ROLLED_BACK: 'warn', DEGRADED: 'warn', REJECTED: 'bad', FAILED: 'bad' }[change.outcome];
   const message = withoutUploadFolder(change.message);
   return el('.task.wide.change', { key: change.startedAt },
-    el('div', el('strong', change.title), el('.caption', format.time(change.startedAt))),
+    el('div', el('strong', change.title), el('.caption', when(change.startedAt))),
     badge(change.outcome),
     el('.details',
       el('ol.steps', change.steps.map((step, index) => el(`li.${stepTone(change, index)}`, STEPS[step]))),
@@ -97,7 +104,8 @@ function faultRow({ instance, failures, cause, remainingMillis }) {
     badge(remainingMillis > 0 ? 'QUARANTINED' : 'MONITORED'),
     el('div',
       `The instance ${cause}.`,
-      remainingMillis > 0 && el('.caption', `Its tables return 503 for ${format.duration(remainingMillis / 1000)}`)),
+      remainingMillis > 0 && el('.caption', `Its tables return 503 for ${format.duration(remainingMillis / 1000)}`),
+      failureOf(instance)),
     el('.actions', actionButton(remainingMillis > 0 ? 'lift' : 'clear', instance, instance, [])));
 }
 
@@ -106,15 +114,12 @@ const rejectedRow = (file) => el('.task.wide', { key: file.name },
 
 export const PluginsPage = () => withData(['plugins', 'backends'], (status, instances) => {
   const faults = [...status.quarantine.map(faultRow), ...status.rejectedFiles.map(rejectedRow)];
-  // Most failures appear as a change. The others were refused before they became one.
-  const unlisted = lastAction.error && !status.activity.some((change) => change.message === lastAction.error);
   return el('.stack',
     status.warnings.map((warning) => notice('warn', warning)),
     faults.length > 0 && card('Quarantine', 'Contract violations and rejected files', faults),
     installed(status, instances),
     rollouts(),
-    el('div', { id: 'changes', key: 'changes' }, card('Changes', 'The latest on this server',
-      unlisted && notice('bad', withoutUploadFolder(lastAction.error)),
+    card('Changes', 'The latest on this server',
       status.activity.length > 0 ? status.activity.map(changeRow) : empty(
-        'No plugin has changed since the server started', 'Changes from the shell and deploy/ appear here too.'))));
+        'No plugin has changed since the server started', 'Changes from the shell and deploy/ appear here too.')));
 });

@@ -1,9 +1,10 @@
-// The poller's activity and what it is waiting for.
+// What the poller is waiting for, and its activity.
 
 import { Form, close } from './dialogs.js';
 import * as format from './format.js';
-import { currentUser, post, showDialog } from './store.js';
-import { badge, button, card, chip, el, empty, facts, h, notice, table, withData } from './ui.js';
+import { closeSnapshotButton } from './recovery-dialogs.js';
+import { currentUser, may, post, showDialog } from './store.js';
+import { badge, button, caption, card, chip, el, empty, facts, h, notice, table, when, withData } from './ui.js';
 
 const WAKE_REASONS = {
   due: 'Scheduled table or index change',
@@ -14,35 +15,29 @@ const WAKE_REASONS = {
   timer: 'Periodic check',
 };
 
-const TABLE_COLUMNS = { Table: (row) => el('strong', row.table), Instance: (row) => chip(row.instance) };
-
-function lockHolder({ session, snapshot, heldSince }) {
+function lockHolder({ session, snapshot, heldSince, lockModes, objects }) {
   return [
-    snapshot ? `Snapshot ${snapshot.id}: ${snapshot.purpose}` : session,
-    el('.caption', snapshot ? `${session}; end it with snapshot:close ${snapshot.id}` : 'Not a snapshot of this server'),
-    heldSince && el('.caption', `Transaction began ${format.time(heldSince)}`),
+    'Waits for ', snapshot ? `snapshot ${snapshot.id}: ${snapshot.purpose}` : 'a session of another server or program',
+    caption(
+      session,
+      `${lockModes.join(', ')} on ${format.plural(objects.length, 'object')}`,
+      heldSince && ['transaction began ', when(heldSince)]),
   ];
 }
 
-function drops(deferred) {
-  const rows = deferred.flatMap((drop) => (
-    drop.holders.length === 0 ? [drop] : drop.holders.map((holder) => ({ ...drop, holder }))));
-  if (rows.length === 0) {
-    return empty('No drop is blocked', 'A deleted table appears here while a database session holds a lock on it.');
-  }
-  return table(rows, {
-    ...TABLE_COLUMNS,
-    'Waiting since': (row) => format.time(row.since),
-    'Lock holder': ({ holder }) => (holder ? lockHolder(holder) : 'Unknown; see the log'),
-    Locks: ({ holder }) => holder && [holder.lockModes.join(', '), el('.caption', format.plural(holder.objects.length, 'object'))],
-  });
-}
+/** Returns a row for each holder of a lock that blocks a drop. Only this server's snapshots can be closed here. */
+export const dropRows = (drops) => drops.flatMap((drop) => (drop.holders.length === 0 ? [null] : drop.holders)
+  .map((holder) => el('.holder',
+    el('div', el('strong', drop.table), ' ', chip(drop.instance), caption(['Deferred ', when(drop.since)])),
+    el('div', holder ? lockHolder(holder) : 'No lock blocks it; see the log.'),
+    holder?.snapshot ? closeSnapshotButton(holder.snapshot) : wakeButton('Retry'))));
 
 function operations(rows) {
   return rows.length === 0 ? empty('No table is being created or deleted') : table(rows, {
-    ...TABLE_COLUMNS,
+    Table: (row) => el('strong', row.table),
+    Instance: (row) => chip(row.instance),
     Operation: (row) => row.name,
-    '#Scheduled for': (row) => format.time(row.due),
+    '#Scheduled for': (row) => when(row.due),
     Problem: (row) => row.problem,
   });
 }
@@ -82,16 +77,19 @@ async function wake() {
   else ask('It checks for pending work now, and each instance retries its deferred drops.');
 }
 
+const wakeButton = (label) => may('ADMINISTER') && button(label, wake);
+
 export const PollerPage = () => withData('poller', (status) => el('.stack',
+  card('Deferred drops', [badge(status.state), wakeButton('Wake now')], status.drops.length > 0 ? dropRows(status.drops)
+    : empty('No drop is blocked', 'A deleted table appears here while a database session holds a lock on it.')),
+  card('Pending operations', null, status.problem ? notice('bad', status.problem) : operations(status.operations)),
+  card('Drop pollers', 'Remove the data of deleted tables', withData('backends', dropPollers)),
   el('.columns.even',
-    card('Status', [badge(status.state), button('Wake now', wake)], facts([
-      ['Checks since startup', format.count(status.passes)],
-      ['Last check', format.time(status.lastPass)],
-      ['Last check duration', format.duration(status.lastPassDurationMillis / 1000)],
-      ['Next check', status.nextWake ? format.time(status.nextWake) : 'Within 10 s'],
+    card('Checks', null, facts([
+      ['Since startup', format.count(status.passes)],
+      ['Last check', when(status.lastPass)],
+      ['Its duration', format.duration(status.lastPassDurationMillis / 1000)],
+      ['Next check', status.nextWake ? when(status.nextWake) : 'Within 10 s'],
     ])),
     card('Triggered by', null, facts(Object.entries(status.wakes)
-      .map(([reason, times]) => [WAKE_REASONS[reason] ?? format.words(reason), format.count(times)])))),
-  card('Drop pollers', 'Remove the data of deleted tables', withData('backends', dropPollers)),
-  card('Deferred drops', null, drops(status.drops)),
-  card('Pending operations', null, status.problem ? notice('bad', status.problem) : operations(status.operations))));
+      .map(([reason, times]) => [WAKE_REASONS[reason] ?? format.words(reason), format.count(times)]))))));

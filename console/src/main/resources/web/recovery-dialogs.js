@@ -1,8 +1,8 @@
-// The dialogs that create, verify and restore backups, verify tables and cancel jobs.
+// The dialogs that create, verify and restore backups, verify and export tables, and end jobs and snapshots.
 
-import { Form, close } from './dialogs.js';
+import { Form, close, showOutput } from './dialogs.js';
 import * as format from './format.js';
-import { post, resources, showDialog } from './store.js';
+import { may, post, resources, showDialog } from './store.js';
 import { Component, button, caption, el, facts, h, notice } from './ui.js';
 
 const LATEST = 'latest';
@@ -38,7 +38,7 @@ export function backUpButton(tables) {
     el('label.field', 'Table', el('select', { name: 'table' },
       tables.map((row, index) => el('option', { value: index }, format.tableName(row.account, row.name))))),
     nameField('Backup name', `manual-${format.time(Date.now()).replaceAll(':', '')}`)));
-  return button('Back up', ask, 'primary', { disabled: tables.length === 0 });
+  return tables.length > 0 && may('ADMINISTER') && button('Back up', ask, 'primary');
 }
 
 export function verifyBackupButton(backup) {
@@ -50,9 +50,31 @@ export function verifyBackupButton(backup) {
 
 export function verifyTableButton(account, name, hasArchive) {
   const submit = (fields) => run('table:verify', [name], { account, archive: fields.has('archive') });
-  return opener('Verify table', '', () => h(Form, { title: `Verify ${name}?`, action: 'Start verification', submit },
+  const form = { title: `Verify ${name}?`, action: 'Start verification', submit };
+  return may('ADMINISTER', 'READ_ITEMS') && opener('Verify table', '', () => h(Form, form,
     el('p', 'A job checks the items and their index entries while the table serves. Nothing changes.'),
     hasArchive && el('label.check', el('input', { type: 'checkbox', name: 'archive' }), 'Also check its archive')));
+}
+
+export function exportButton(account, name) {
+  const submit = async (fields) => {
+    const options = { account, rate: fields.get('rate'), 'force-snapshot': fields.has('force') };
+    const { output } = await post('recovery/snapshot:export', { operands: [name], ...options });
+    showOutput(`Export of ${name}`, output);
+  };
+  const form = { title: `Export ${name}?`, action: 'Start export', submit };
+  return may('ADMINISTER', 'READ_ITEMS') && opener('Export', format.tableName(account, name), () => h(Form, form,
+    el('p', 'This server writes all items as of one instant to a new file in exports/ of its data folder.'),
+    el('label.field', 'Items per second', el('input', { name: 'rate', type: 'number', min: 1, placeholder: 'No limit' })),
+    el('label.check', el('input', { type: 'checkbox', name: 'force' }),
+      'Keep one snapshot open even for a long export. This can slow down writers.')));
+}
+
+export function closeSnapshotButton({ id, purpose }) {
+  const submit = () => run('snapshot:close', [String(id)]);
+  const form = { title: `Close snapshot ${id}?`, action: 'Close snapshot', dismiss: 'Keep it open', danger: true, submit };
+  return may('ADMINISTER') && opener('Close', `snapshot ${id}`, () => h(Form, form,
+    el('p', `This cancels the ${purpose}, and deletes what it has written.`)));
 }
 
 export function cancelButton(job) {
@@ -82,7 +104,7 @@ function restoreForm(title, table, source, options, ...content) {
           el('option', { value: summary.instance }, `${summary.instance} (${summary.backend})`))))));
 }
 
-export const restoreButton = (backup) => opener('Restore', backup.name, () =>
+export const restoreButton = (backup) => may('MOVE_TABLES') && opener('Restore', backup.name, () =>
   restoreForm(`Restore ${backup.name}`, backup.table, backup.id, {}, facts([
     ['Table', format.tableName(backup.account, backup.table)],
     ['Time', format.time(backup.time)],
@@ -144,6 +166,6 @@ class RestoreToTime extends Component {
   }
 }
 
-export const restoreToTimeButton = (account, name, windows) => windows.length > 0 &&
+export const restoreToTimeButton = (account, name, windows) => windows.length > 0 && may('ADMINISTER', 'MOVE_TABLES') &&
   button('Restore to a time', () => showDialog(h(RestoreToTime, { account, name, windows })), 'plain',
     { 'aria-label': `Restore to a time: ${name}` });

@@ -1,78 +1,35 @@
-// The recovery plan, backups, and the archives for point-in-time recovery.
+// The plan of the command recover. The page only shows it, because some remedies need a shell on the server's machine.
 
-import * as format from './format.js';
-import { progressBar, recentJobs } from './jobs.js';
-import {
-  backUpButton, restoreButton, restoreToTimeButton, timeline, verifyBackupButton, windowsOf,
-} from './recovery-dialogs.js';
-import { recoveryPlan } from './recovery-plan.js';
-import { resources } from './store.js';
-import { Component, badge, caption, card, el, empty, paged, problem, search, tableLink, withData } from './ui.js';
+import { currentUser } from './store.js';
+import { card, el, notice, paged, withData } from './ui.js';
 
 const PAGE_SIZE = 10;
 
-function backupRow(backup, verification) {
-  const available = backup.state === 'AVAILABLE';
-  return el('.task.wide', { key: backup.id },
-    el('div', el('strong', backup.name), el('.caption', tableLink(backup.account, backup.table))),
-    badge(verification?.state ?? backup.state),
-    el('div',
-      format.time(backup.time),
-      verification?.state === 'VERIFYING' ? progressBar('Reading', verification.progress) : available && caption(
-        format.plural(backup.items, 'item'),
-        format.bytes(backup.bytes),
-        `${format.words(backup.consistency)} of ${backup.backend}`),
-      problem(verification?.problem)),
-    el('.actions', available && [verifyBackupButton(backup), restoreButton(backup)]));
+const command = (text) => el('pre.json', `stillpoint ${text}`);
+
+function label(remedy) {
+  if (remedy.selected) return el('span.badge.good', 'Planned');
+  if (remedy.consent === 'DISCARDS_WRITES') return el('span.badge.bad', 'Discards writes');
+  return el('span.badge.warn', 'Choice');
 }
 
-/** Lists the backups whose ACCOUNT:TABLE:NAME contains a text in any case, and that pass a test. */
-export const backupList = (text, none, test = () => true) => withData(`backups:${text}`, (found) => {
-  const rows = found.rows.filter(test);
-  return rows.length === 0 ? none : [
-    paged(text, rows, PAGE_SIZE, (page) => page.map((backup) => backupRow(backup, found.verifications[backup.id]))),
-    found.total > found.rows.length && el('p.footnote.caption',
-      `These are the newest ${found.rows.length} of ${format.count(found.total)}. backup:list shows all.`),
+const findingRow = (finding) => el('.finding', { key: finding.subject },
+  el('strong', finding.subject),
+  el('p', finding.problem),
+  finding.remedies.map((remedy) => [
+    el('p', label(remedy), ' ', remedy.effect),
+    !remedy.selected && command(remedy.command),
+  ]));
+
+function planView({ findings, unexamined, command: confirmation }) {
+  if (findings.length === 0 && unexamined.length === 0) return el('p.finding', 'Nothing needs recovery.');
+  return [
+    unexamined.map((sentence) => notice('warn', sentence)),
+    paged('findings', findings, PAGE_SIZE, (page) => page.map(findingRow)),
+    confirmation && el('.finding', el('strong', 'To apply what is planned'), command(confirmation)),
   ];
-});
-
-/** Shows the restorable times of a table name. Only the visible rows read their archives from the store. */
-export const archiveRow = (account, name) => el('.archive', { key: `${account}/${name}` },
-  withData(`archives:${account}:${name}`, (archives) => {
-    const windows = windowsOf(archives);
-    return el('.task.archived',
-      el('strong', tableLink(account, name)),
-      el('div',
-        windows.length > 0 ? timeline(windows) : el('.caption', 'No time is restorable.'),
-        archives.map((archive) => problem(archive.problem))),
-      el('.actions', restoreToTimeButton(account, name, windows)));
-  }));
-
-function archiveList(names, text) {
-  if (names.length === 0) {
-    return empty('No table has an archive', 'Enable recovery with aws dynamodb update-continuous-backups.');
-  }
-  const matches = names.filter((name) => name.replace('/', ':').toLowerCase().includes(text));
-  return matches.length === 0 ? empty('No archive matches the filter')
-    : paged(text, matches, PAGE_SIZE / 2, (page) => page.map((name) => archiveRow(...name.split('/'))));
 }
 
-export class RecoveryPage extends Component {
-  render(props, { filter = '' }) {
-    // The text becomes part of a URL. No name has other characters, and ACCOUNT/TABLE becomes ACCOUNT:TABLE.
-    const text = filter.trim().toLowerCase().replace(/[^\w.$-]/g, ':').slice(0, 255);
-    const tables = resources.tables.data ?? [];
-    const none = text ? empty('No backup matches the filter')
-      : empty('No backups yet', 'Choose Back up, or set a schedule in etc/io.stillpoint.backup.cfg.');
-    return [
-      recoveryPlan(),
-      el('.toolbar',
-        search(filter, 'Filter by table or backup name', (value) => this.setState({ filter: value })),
-        backUpButton(tables)),
-      recentJobs((job) => ['backup', 'restore'].includes(job.kind)),
-      card('Backups', 'Newest first', backupList(text, none)),
-      card('Point-in-time recovery', 'Includes deleted tables',
-        withData('archives', (names) => archiveList(names, text))),
-    ];
-  }
-}
+export const RecoveryPage = () =>
+  card('Recovery plan', 'For a restored, cloned or lost database',
+    currentUser() ? withData('recovery', planView) : el('p.finding', 'Sign in to see the plan.'));

@@ -1,7 +1,7 @@
 // The servers of the deployment, as each last reported itself.
 
 import * as format from './format.js';
-import { badge, caption, card, el, facts, notice, problem, withData } from './ui.js';
+import { badge, caption, card, el, facts, notice, problem, when, withData } from './ui.js';
 
 const serverRow = (server) => el('.task.wide', { key: server.id },
   el('div', el('strong', server.host), server.self && el('span.tag', 'this server'), caption(server.id)),
@@ -9,7 +9,7 @@ const serverRow = (server) => el('.task.wide', { key: server.id },
   el('div',
     `Version ${server.version}`,
     caption(server.address || 'No endpoint'),
-    caption(`Last contact ${format.time(server.lastContact)}`),
+    caption(['Last contact ', when(server.lastContact)]),
     server.health === 'UNREACHABLE' ? problem('It has stopped reporting.')
       : server.activity.findings.map(finding => problem(`${finding.check}: ${finding.detail}`))));
 

@@ -16,7 +16,8 @@ const UPLOAD_PART_BYTES = 256 * 1024;
  */
 const INTERVALS = {
   session: 3, requests: 1, swaps: 1, jobs: 1, backends: 2, poller: 2, health: 3, tables: 5, metrics: 5, plugins: 0.3,
-  table: 2, archives: 5, migrations: 1, instances: 2, recovery: 10, triggers: 2,
+  snapshots: 1, 'recent-requests': 1, table: 2, archives: 5, migrations: 1, instances: 2, recovery: 10,
+  triggers: 2,
 };
 const DEFAULT_INTERVAL = 3;
 
@@ -123,6 +124,20 @@ export function onChange(listener) {
 }
 
 export const currentUser = () => resources.session.data?.user;
+
+/** Returns whether to offer an action that needs permissions. A visitor is asked to sign in when choosing it. */
+export const may = (...permissions) =>
+  !currentUser() || permissions.every((permission) => resources.session.data.permissions.includes(permission));
+
+/** Returns the server's time in milliseconds, as of the latest poll. The browser's clock may be wrong. */
+export const now = () => resources.requests.data?.epochMillis ?? Date.now();
+
+export let exactTimes = false;
+
+export function toggleExactTimes() {
+  exactTimes = !exactTimes;
+  changed();
+}
 
 const savedStates = () => JSON.parse(sessionStorage.getItem(HISTORY_KEY) ?? '{}');
 

@@ -1,15 +1,15 @@
 // One table: its DescribeTable response, its traffic, and the state of its recovery.
 
+import { archiveRow, backupList } from './backups.js';
 import { deleteTableButton } from './delete-table.js';
-import { MoveTables } from './dialogs.js';
+import { isServing, moveButton } from './dialogs.js';
 import * as format from './format.js';
 import { recentJobs } from './jobs.js';
 import { migrationsOf } from './migrations.js';
-import { backUpButton, verifyTableButton } from './recovery-dialogs.js';
-import { archiveRow, backupList } from './recovery.js';
-import { resources, showDialog, use } from './store.js';
+import { backUpButton, exportButton, verifyTableButton } from './recovery-dialogs.js';
+import { resources, use } from './store.js';
 import { triggersOf } from './triggers.js';
-import { badge, button, caption, card, chip, el, empty, facts, h, notice, table, tile, withData } from './ui.js';
+import { badge, caption, card, chip, el, empty, facts, notice, table, tile, when, withData } from './ui.js';
 
 const INDEX_KINDS = { GlobalSecondaryIndexes: 'Global', LocalSecondaryIndexes: 'Local', VectorIndexes: 'Vector' };
 
@@ -52,13 +52,13 @@ function indexes(description) {
 }
 
 function definition({ description, settings }) {
-  const host = resources.backends.data?.find((each) => each.summary.instance === settings.instance);
+  const host = use('backends').data?.find((each) => each.summary.instance === settings.instance);
   return el('.columns.even',
     card('Keys and placement', null, facts([
       ['Partition key', key(description, description, 'HASH')],
       ['Sort key', key(description, description, 'RANGE')],
       ['Instance', [chip(settings.instance), host && ` on ${host.summary.backend}`]],
-      ['Created', format.time(description.CreationDateTime * 1000)],
+      ['Created', when(description.CreationDateTime * 1000)],
       ['ID', description.TableId],
       ['ARN', description.TableArn],
     ])),
@@ -80,13 +80,14 @@ const rate = (label, value = 0, tone = 'plain') =>
 function summary(account, name, { description, settings, traffic }) {
   const metrics = use('metrics').data?.filter(({ labels }) => labels.account === account && labels.table === name);
   const lag = (metric, on) => (on ? format.duration(metrics?.find((each) => each.name === metric)?.value) : 'Off');
-  const tables = [{ account, name, instance: settings.instance }];
+  const tables = [{ account, name, instance: settings.instance, status: description.TableStatus }];
   return [
     el('.toolbar',
       el('div', badge(description.TableStatus), ' ', el('span.caption', 'Rates cover only this server')),
-      el('.actions',
+      isServing(description.TableStatus) && el('.actions',
         resources.session.data.itemExplorer && el('a.button', { href: `#items/${account}/${name}` }, 'Explore items'),
-        button('Move', () => showDialog(h(MoveTables, { tables }))),
+        moveButton(tables),
+        exportButton(account, name),
         verifyTableButton(account, name, settings.recoveryDays > 0),
         backUpButton(tables),
         deleteTableButton(account, description))),
@@ -114,7 +115,7 @@ function verifications(results) {
       '#Items': (result) => format.count(result.items),
       '#Mismatches': (result) => format.count(result.mismatches),
       '#Repaired': (result) => format.count(result.repaired),
-      '#Started': (result) => format.time(result.time),
+      '#Started': (result) => when(result.time),
     }),
   ];
 }

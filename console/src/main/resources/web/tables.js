@@ -1,10 +1,9 @@
-import { MoveTables } from './dialogs.js';
+import { canMove, moveButton } from './dialogs.js';
 import * as format from './format.js';
 import { createTableButton } from './item-dialogs.js';
-import { resources, showDialog } from './store.js';
-import {
-  Component, badge, button, card, chip, el, empty, h, paged, problem, search, table, tableLink, withData,
-} from './ui.js';
+import { resetButton } from './requests.js';
+import { resources } from './store.js';
+import { Component, badge, card, chip, el, empty, paged, problem, search, table, tableLink, withData } from './ui.js';
 
 const PAGE_SIZE = 50;
 
@@ -16,7 +15,6 @@ const METRIC_COLUMNS = {
 };
 
 const nameOf = (row) => format.tableName(row.account, row.name);
-const move = (tables) => () => showDialog(h(MoveTables, { tables }));
 
 function metricColumns() {
   const columns = {};
@@ -54,7 +52,7 @@ export class TablesPage extends Component {
     if (matches.length === 0) return empty('No table matches the filter');
     return paged(filter, matches, PAGE_SIZE, (page) => table(page, {
       Table: (row) => [
-        el('.check', this.checkbox(row, selected), el('strong', tableLink(row.account, row.name))),
+        el('.check', canMove([row]) && this.checkbox(row, selected), el('strong', tableLink(row.account, row.name))),
         problem(row.problem),
       ],
       Instance: (row) => chip(row.instance),
@@ -63,18 +61,18 @@ export class TablesPage extends Component {
       '#Items': (row) => format.count(row.items),
       '#Size': (row) => format.bytes(row.bytes),
       ...metricColumns(),
-      '#Actions': (row) => button('Move', move([row]), 'plain', { 'aria-label': `Move ${nameOf(row)}` }),
+      ...(page.some((row) => canMove([row])) && { '#Actions': (row) => moveButton([row]) }),
     }, nameOf));
   }
 
   render(props, { filter, names }) {
     const tables = resources.tables.data;
-    const selected = (tables ?? []).filter((row) => names.includes(nameOf(row)));
+    const selected = (tables ?? []).filter((row) => names.includes(nameOf(row)) && canMove([row]));
     const tools = tables?.length > 0 && [
-      selected.length > 0 && button(`Move ${format.plural(selected.length, 'table')}`, move(selected), 'primary'),
+      selected.length > 1 && moveButton(selected),
       search(filter, 'Filter by name, instance or status', (value) => this.setState({ filter: value })),
     ];
     const title = tables?.length ? format.plural(tables.length, 'table') : 'Tables';
-    return card(title, [createTableButton(), tools], withData('tables', (rows) => this.list(rows, selected)));
+    return card(title, [resetButton(), createTableButton(), tools], withData('tables', (rows) => this.list(rows, selected)));
   }
 }

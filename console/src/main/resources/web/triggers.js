@@ -2,7 +2,7 @@
 
 import * as format from './format.js';
 import { currentUser } from './store.js';
-import { badge, caption, card, chip, el, empty, problem, withData } from './ui.js';
+import { badge, caption, card, chip, el, empty, problem, when, withData } from './ui.js';
 
 const settings = ({ batchSize, batchingWindowMillis, concurrency, deadLetterTable }) => caption(
   `Up to ${format.plural(batchSize, 'record')} per call`,
@@ -23,7 +23,7 @@ const triggerRow = (trigger) => el('.task.wide.change', { key: trigger.id },
   el('.details',
     el('div', trigger.definition.url, settings(trigger.definition), problem(trigger.problem)),
     trigger.definition.filters.map((pattern, index) => quote(index === 0 ? 'Filter' : 'or', pattern)),
-    trigger.lastError && quote(`Last error, at ${format.time(trigger.lastError.time)}`, trigger.lastError.text)));
+    trigger.lastError && quote(['Last error, ', when(trigger.lastError.time)], trigger.lastError.text)));
 
 const triggerList = (triggers) => (triggers.length === 0
   ? empty('This table has no trigger', 'Send its stream to a function with ', chip('trigger:create'), '.')

@@ -2,7 +2,7 @@
 
 import { Component, h, isValidElement } from 'preact';
 import * as format from './format.js';
-import { resources, use } from './store.js';
+import { exactTimes, now, resources, toggleExactTimes, use } from './store.js';
 
 export { Component, h, render } from 'preact';
 
@@ -40,7 +40,7 @@ export function badge(state) {
 export const button = (label, onClick, style = 'plain', attributes = {}) =>
   el(`button.${style}`, { type: 'button', onClick, ...attributes }, label);
 export const chip = (text) => el('span.chip', text);
-export const caption = (...parts) => el('.caption', parts.filter(Boolean).join(' · '));
+export const caption = (...parts) => el('.caption', parts.filter(Boolean).map((part, index) => [index > 0 && ' · ', part]));
 export const tile = (label, value, tone = 'plain') => el(`.tile.${tone}`, el('span', label), el('strong', value));
 export const tableLink = (account, name) =>
   el('a.name', { href: `#tables/${account}/${name}` }, format.tableName(account, name));
@@ -55,6 +55,16 @@ export const empty = (title, ...hint) => el('.empty', el('strong', title), el('p
 export const card = (title, aside, ...content) =>
   el('section.card', el('header', el('h2', title), el('.aside', aside)), ...content);
 export const facts = (pairs) => el('dl', pairs.map(([label, value]) => el('div', el('dt', label), el('dd', value))));
+
+/** Shows a time, or UNKNOWN. It is relative, with the exact time as a tooltip, until timeSwitch is pressed. */
+export function when(instant) {
+  if (instant == null) return format.UNKNOWN;
+  const exact = format.time(instant);
+  return el('time', { datetime: exact, title: exact },
+    exactTimes ? exact : format.relative((new Date(instant).getTime() - now()) / 1000));
+}
+
+export const timeSwitch = () => button('Exact times', toggleExactTimes, 'quiet', { 'aria-pressed': exactTimes });
 
 /** Shows one or more resources: a placeholder while they load, and after an error the last data, dimmed. */
 export function withData(names, view) {

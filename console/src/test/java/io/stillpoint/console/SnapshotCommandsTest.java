@@ -117,6 +117,15 @@ class SnapshotCommandsTest {
   }
 
   @Test
+  void exportWithoutWaitingStillReportsRefusal() {
+    TestShell shell =
+        new TestShell(
+            TestShell.stub(FileExports.class, Map.of("export", new AdminException("No permit."))));
+    assertEquals(
+        "No permit.", shell.assertFails("snapshot:export Music /m --no-wait").getMessage());
+  }
+
+  @Test
   void closesSnapshotById() {
     TestShell.Answer close = arguments -> requests.add(arguments[0]);
     assertEquals("Closed snapshot 3.", shell(Map.of("close", close)).run("snapshot:close 3"));
@@ -134,8 +143,7 @@ class SnapshotCommandsTest {
 
   @Test
   void rejectsInvalidArguments() {
-    for (String arguments :
-        List.of("Music", "Music /m --discard", "Music /m /n", "Music /m --rate -1")) {
+    for (String arguments : List.of("Music /m --discard", "Music /m /n", "Music /m --rate -1")) {
       shell(Map.of()).assertUsageError("snapshot:export " + arguments);
     }
     for (String id : List.of("x", "-1", "1.5")) {

@@ -4,6 +4,7 @@ import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.backup.admin.FileExports;
 import io.stillpoint.console.command.AccountOption;
+import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ProgressBar.Unit;
 import io.stillpoint.console.command.ProgressReporter;
@@ -15,13 +16,23 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ExportRequest;
 import io.stillpoint.engine.admin.ExportSummary;
 import io.stillpoint.engine.admin.ExportSummary.Source;
+import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.admin.Snapshots;
 import io.stillpoint.engine.admin.Tables;
+import io.stillpoint.support.concurrent.Threads;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -38,6 +49,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Writes one {\"Item\":...} line per item. A long export uses the change log and the backup store instead of a snapshot, and is not in key order.",
     footer = {
+      "  snapshot:export Music",
       "  snapshot:export Music /srv/music.jsonl",
       "  snapshot:export Music /srv/music.jsonl --rate 5000",
       "  snapshot:export Music --discard"
@@ -49,6 +61,7 @@ public final class SnapshotExport extends ShellCommand {
   @Reference volatile Optional<Snapshots> snapshotService;
   @Reference volatile Optional<FileExports> exportService;
   @Reference volatile Optional<Tables> tableService;
+  @Activate BundleContext context;
 
   @Parameters(index = "0", paramLabel = "TABLE", description = "The table to export.")
   String table;
@@ -57,7 +70,8 @@ public final class SnapshotExport extends ShellCommand {
       index = "1",
       arity = "0..1",
       paramLabel = "FILE",
-      description = "The path of a new file on the server.")
+      description =
+          "The path of a new file on the server. The default is a new file in exports/ of the data folder.")
   @Nullable Path file;
 
   @Option(names = "--discard", description = "Read all items without writing a file.")
@@ -81,11 +95,19 @@ public final class SnapshotExport extends ShellCommand {
   @Option(names = "--rate", paramLabel = "N", description = "Read at most N items per second.")
   long rate;
 
+  @Option(names = "--no-wait", description = "Return once the export has begun.")
+  boolean noWait;
+
   @Mixin AccountOption account;
 
   @Override
+  protected Set<Permission> requiredGrants() {
+    return Set.of(Permission.READ_ITEMS);
+  }
+
+  @Override
   protected String execute() {
-    if (discard == (file != null)) {
+    if (discard && file != null) {
       throw usageError("Specify either FILE or --discard.");
     }
     if (logical && forceSnapshot) {
@@ -93,12 +115,63 @@ public final class SnapshotExport extends ShellCommand {
     }
     FileExports exports =
         logical || forceSnapshot ? require(snapshotService)::export : require(exportService);
-    ExportRequest request = new ExportRequest(account.id(), table, file, rate, anyOrder, logical);
+    if (file == null && !discard) {
+      file = defaultFile();
+    }
     long total = tableService.map(this::estimateItemCount).orElse(0L);
+    ExportRequest request =
+        new ExportRequest(account.id(), table, file, rate, anyOrder, logical, total);
+    return noWait ? begin(exports, request) : await(exports, request);
+  }
+
+  private Path defaultFile() {
+    Path folder = Path.of(context.getProperty("stillpoint.data"), "exports").toAbsolutePath();
+    // A remote operator chooses the name, which must not lead out of the folder.
+    if (!table.matches("[\\w.-]+")) {
+      throw AdminException.tableNotFound(account.id(), table);
+    }
+    try {
+      Files.createDirectories(folder);
+    } catch (IOException e) {
+      throw CommandException.failed(folder + " cannot be created: " + e);
+    }
+    String time = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString().replace(":", "");
+    return folder.resolve("%s-%.200s-%s.jsonl".formatted(account.id(), table, time));
+  }
+
+  /** Waits for the first progress, so that a refusal is the command's. The job shows the rest. */
+  private String begin(FileExports exports, ExportRequest request) {
+    CompletableFuture<Optional<RuntimeException>> refusal = new CompletableFuture<>();
+    Predicate<ExportSummary> progress =
+        current -> {
+          refusal.complete(Optional.empty());
+          return true;
+        };
+    Threads.start(
+        "stillpoint-export",
+        () -> {
+          try {
+            exports.export(request, progress);
+          } catch (RuntimeException e) {
+            refusal.complete(Optional.of(e));
+          } finally {
+            refusal.complete(Optional.empty());
+          }
+        });
+    if (refusal.join().isPresent()) {
+      throw refusal.join().get();
+    }
+    return "The export of %s%s has begun. Its job shows the outcome."
+        .formatted(table, discard ? "" : " to " + file);
+  }
+
+  private String await(FileExports exports, ExportRequest request) {
     ProgressReporter reporter = new ProgressReporter(System.err, HINT, "Exporting", Unit.ITEMS);
     Predicate<ExportSummary> progress =
         current -> {
-          reporter.update(new Progress(current.items(), total, current.elapsed()), current.bytes());
+          reporter.update(
+              new Progress(current.items(), request.expectedItems(), current.elapsed()),
+              current.bytes());
           return true;
         };
     ExportSummary result =

@@ -6,8 +6,10 @@ import io.stillpoint.server.audit.Actor;
 import io.stillpoint.server.net.HostNames;
 import java.io.IOException;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -140,6 +142,13 @@ final class AccessPolicy {
   /** Returns the operator, or the shell user who created the session's token. */
   Optional<String> user(WebExchange exchange) {
     return invoker(Audience.SIGNED_IN, exchange).map(invoker -> invoker.actor().user());
+  }
+
+  /** Returns all that the caller may do, including what follows from another permission. */
+  List<Permission> permissions(WebExchange exchange) {
+    return invoker(Audience.SIGNED_IN, exchange).stream()
+        .flatMap(invoker -> Stream.of(Permission.values()).filter(invoker::may))
+        .toList();
   }
 
   Allowance allowanceFor(Audience audience, WebExchange exchange) {

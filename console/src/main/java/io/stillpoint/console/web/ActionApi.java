@@ -5,7 +5,6 @@ import static io.stillpoint.console.command.Services.require;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.web.Route.Handler;
-import io.stillpoint.console.web.Route.Request;
 import io.stillpoint.engine.admin.Backends;
 import io.stillpoint.engine.admin.Items;
 import io.stillpoint.engine.admin.Swaps;
@@ -41,8 +40,9 @@ public final class ActionApi {
                     backendService)));
   }
 
-  Object wakePoller(Request request) {
-    return Map.of("output", shell.executeAs(request.operator(), "poller:wake"));
+  /** Runs a command without arguments. */
+  Handler run(String command) {
+    return Route.json(request -> Map.of("output", shell.executeAs(request.operator(), command)));
   }
 
   /** Runs one of the instance commands, and leaves it to the page to follow the rollout. */

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Performs the actions on backups and jobs. Those that start or cancel a job run the shell's
- * commands, and so share their validation and their audit. Thread-safe.
+ * Performs the actions on backups, snapshots and jobs. Those that start or cancel a job run the
+ * shell's commands, and so share their validation and their audit. Thread-safe.
  */
 @Component(service = RecoveryApi.class)
 public final class RecoveryApi {
@@ -62,6 +62,14 @@ public final class RecoveryApi {
         request.operator(), "job:cancel", options(body), operands(body, RecoveryApi::jobId));
   }
 
+  Object closeSnapshot(Request request) {
+    return runCommand(
+        request.operator(),
+        "snapshot:close",
+        List.of(),
+        operands(request.body(), RecoveryApi::word));
+  }
+
   /** Runs a command that starts a job, and does not wait for the job. */
   Handler startJob(String command) {
     return Route.json(
@@ -86,14 +94,16 @@ public final class RecoveryApi {
   /** Translates the fields of a request into the shell's options. */
   private static List<String> options(JsonNode body) {
     List<String> options = new ArrayList<>();
-    for (String name : List.of("account", "name", "on", "time")) {
+    for (String name : List.of("account", "name", "on", "time", "rate")) {
       JsonNode value = body.path(name);
       if (!value.asText("").isEmpty()) {
         options.add("--" + name + "=" + word(value));
       }
     }
-    if (body.path("archive").booleanValue()) {
-      options.add("--archive");
+    for (String flag : List.of("archive", "force-snapshot")) {
+      if (body.path(flag).booleanValue()) {
+        options.add("--" + flag);
+      }
     }
     return options;
   }

@@ -52,6 +52,7 @@ public final class Routes {
         get("/api/tables", READER, status.shared(status::tables)),
         get("/api/swaps", READER, status.shared(status::swaps)),
         get("/api/jobs", READER, status.shared(status::jobs)),
+        get("/api/snapshots", READER, status.shared(status::snapshots)),
         get("/api/poller", READER, status.shared(status::poller)),
         get("/api/health", READER, status.shared(status::health)),
         get("/api/metrics", READER, status.shared(status::metrics)),
@@ -73,6 +74,8 @@ public final class Routes {
         // Policies can hold external IDs, and denials name tenants.
         get("/api/access", SIGNED_IN, status.shared(access::overview)),
         post("/api/access/explain", SIGNED_IN, access::explain),
+        // An error can quote a request's values.
+        get("/api/recent-requests", ITEM_READER, status.shared(status::recentRequests)),
         post("/api/items", ITEM_READER, actions.onItems(ItemRequest::select)),
         post("/api/items/open", ITEM_EDITOR, actions.onItems(ItemRequest::open)),
         post("/api/items/add", ITEM_EDITOR, actions.onItems(ItemRequest::add)),
@@ -95,7 +98,8 @@ public final class Routes {
             ADMINISTRATOR,
             actions.onInstance("instance:remove", "--no-wait")),
         post("/api/instances/test", ADMINISTRATOR, actions.onInstance("instance:test")),
-        post("/api/poller/wake", ADMINISTRATOR, json(actions::wakePoller)),
+        post("/api/poller/wake", ADMINISTRATOR, actions.run("poller:wake")),
+        post("/api/dev/reset", ITEM_EDITOR, actions.run("dev:reset")),
         post("/api/plugins/upload", CODE_INSTALLER, json(plugins::beginUpload)),
         post("/api/plugins/upload/(?<upload>.*)", CODE_INSTALLER, json(plugins::append)),
         post("/api/plugins/inspect", CODE_INSTALLER, json(plugins::inspectUpload)),
@@ -110,6 +114,8 @@ public final class Routes {
         post("/api/recovery/backup:restore", TABLE_MOVER, recovery.startJob("backup:restore")),
         post("/api/recovery/table:verify", ADMINISTRATOR, recovery.startJob("table:verify")),
         post("/api/recovery/backup:verify", ADMINISTRATOR, json(recovery::startVerification)),
+        post("/api/recovery/snapshot:export", ADMINISTRATOR, recovery.startJob("snapshot:export")),
+        post("/api/recovery/snapshot:close", ADMINISTRATOR, json(recovery::closeSnapshot)),
         post("/api/recovery/job:cancel", ADMINISTRATOR, json(recovery::cancelJob)));
   }
 

@@ -1,8 +1,10 @@
 package io.stillpoint.console.web;
 
 import io.stillpoint.console.web.Route.Request;
+import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.server.audit.AuditEvent;
 import io.stillpoint.server.audit.AuditEvent.Result;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -16,6 +18,7 @@ final class SessionApi {
   /**
    * What the pages may show and offer.
    *
+   * @param permissions empty before a sign-in
    * @param dataFolder for the command that signs in; empty unless the viewer may read
    */
   record Viewer(
@@ -23,6 +26,8 @@ final class SessionApi {
       boolean mayRead,
       boolean itemExplorer,
       boolean mayEdit,
+      List<Permission> permissions,
+      boolean development,
       String dataFolder) {}
 
   SessionApi(Sessions sessions, ShellApi remote, AccessPolicy policy, String dataFolder) {
@@ -39,6 +44,8 @@ final class SessionApi {
         policy.mayRead(exchange),
         request.settings().itemExplorer(),
         policy.mayEdit(exchange),
+        policy.permissions(exchange),
+        sessions.isForDevelopment(),
         policy.mayRead(exchange) ? dataFolder : "");
   }
 

@@ -30,6 +30,7 @@ import io.stillpoint.engine.admin.RecoveryPlanner;
 import io.stillpoint.engine.admin.RequestCounts;
 import io.stillpoint.engine.admin.RequestStatistics;
 import io.stillpoint.engine.admin.Servers;
+import io.stillpoint.engine.admin.Snapshots;
 import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.engine.admin.Tables;
 import io.stillpoint.engine.admin.Usage;
@@ -72,6 +73,7 @@ public final class StatusApi {
   @Reference volatile Optional<Backups> backupService;
   @Reference volatile Optional<Swaps> swapService;
   @Reference volatile Optional<Jobs> jobService;
+  @Reference volatile Optional<Snapshots> snapshotService;
   @Reference volatile Optional<Poller> pollerService;
   @Reference volatile Optional<Servers> serverService;
   @Reference volatile Optional<Migrations> migrationService;
@@ -213,6 +215,14 @@ public final class StatusApi {
 
   Object jobs() {
     return require(jobService).list();
+  }
+
+  Object snapshots() {
+    return require(snapshotService).list();
+  }
+
+  Object recentRequests() {
+    return require(statisticsService).recent();
   }
 
   Object poller() {

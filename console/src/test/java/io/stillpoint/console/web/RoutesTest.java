@@ -74,7 +74,10 @@ class RoutesTest {
     Set<Caller> readers = EnumSet.range(Caller.LOCAL_USER, Caller.INSTALLER);
     expect(readers, "GET /", "metrics");
     expect(readers, "GET /api/", "requests backends instances tables swaps jobs poller health");
-    expect(readers, "GET /api/", "metrics servers migrations archives plugins backups:music");
+    expect(
+        readers,
+        "GET /api/",
+        "snapshots metrics servers migrations archives plugins backups:music");
     expect(readers, "GET /api/", "table:000000000000:Music archives:000000000000:Music");
     expect(readers, "GET /api/", "verifications:000000000000:Music");
     Set<Caller> signedIn = EnumSet.range(Caller.SESSION, Caller.INSTALLER);
@@ -87,19 +90,21 @@ class RoutesTest {
     expect(administrators, "POST /api/", "poller/wake swaps/abort swaps/finish instances/remove");
     expect(administrators, "POST /api/plugins/", "start stop lift");
     expect(administrators, "POST /api/recovery/", "backup:create backup:verify job:cancel");
-    expect(
-        Set.of(Caller.SESSION, Caller.READING_VIEWER, Caller.READER, Caller.EDITOR),
-        "POST /api/",
-        "items");
+    expect(administrators, "POST /api/recovery/", "snapshot:close");
+    Set<Caller> itemReaders =
+        Set.of(Caller.SESSION, Caller.READING_VIEWER, Caller.READER, Caller.EDITOR);
+    expect(itemReaders, "POST /api/", "items");
+    expect(itemReaders, "GET /api/", "recent-requests");
     expect(
         Set.of(Caller.SESSION, Caller.READER, Caller.EDITOR),
         "POST /api/",
-        "recovery/table:verify");
+        "recovery/table:verify recovery/snapshot:export");
     Set<Caller> movers = Set.of(Caller.SESSION, Caller.EDITOR);
     expect(movers, "POST /api/", "swaps/dry-run swaps/start swaps/back recovery/backup:restore");
     Set<Caller> editors = Set.of(Caller.EDITOR);
     expect(editors, "POST /api/items/", "open add replace delete create-table delete-table");
     expect(editors, "POST /api/instances/", "add change test");
+    expect(editors, "POST /api/", "dev/reset");
     Set<Caller> installers = Set.of(Caller.SESSION, Caller.INSTALLER);
     expect(installers, "POST /api/plugins/", "upload upload/1 inspect install update");
     expect(installers, "POST /api/plugins/", "uninstall rollback");
@@ -113,6 +118,8 @@ class RoutesTest {
           "/api/instances/add", "{'name':'mine','backend':'postgres'}",
           "/api/instances/test", "{'name':'main','settings':['host=evil.example']}",
           "/api/recovery/table:verify", "{'operands':['Music']}",
+          "/api/recovery/snapshot:close", "{'operands':['1']}",
+          "/api/recovery/snapshot:export", "{'operands':['Music']}",
           "/api/recovery/job:cancel", "{'operands':['backup/1']}",
           "/api/recovery/backup:restore", "{'operands':['nightly','Copy']}",
           "/api/access/explain", "{'role':'shop','operation':'GetItem','request':'{}'}");

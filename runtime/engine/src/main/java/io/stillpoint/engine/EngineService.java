@@ -30,6 +30,7 @@ import io.stillpoint.engine.dynamodb.sts.SecurityTokenService;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.dynamodb.usage.UsageTracker;
+import io.stillpoint.engine.feature.DevelopmentInstance;
 import io.stillpoint.engine.feature.Features;
 import io.stillpoint.engine.metering.CapacityMeter;
 import io.stillpoint.engine.metering.FailingTables;
@@ -44,6 +45,7 @@ import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -181,6 +183,14 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
     readyAmongPeers = peers;
   }
 
+  /** Keeps a development server's latest requests. An embedded engine may omit the call. */
+  @Reference
+  public void setDevelopment(DevelopmentInstance development) {
+    if (development.isEnabled()) {
+      recorder.keepRecent(InstantSource.system());
+    }
+  }
+
   /** Makes the engine answer STS too. An embedded engine may omit the call. */
   @Reference
   public void setTokenService(SecurityTokenService service) {
@@ -211,6 +221,11 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
   @Override
   public List<RequestCounts> counts() {
     return recorder.counts();
+  }
+
+  @Override
+  public List<Recent> recent() {
+    return recorder.recent();
   }
 
   @Override

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param owner empty for a jar
  * @param files the jars in {@code deploy/} that contain an installed bundle
  * @param shipped whether the distribution has a version of the bundle
+ * @param hasPrevious whether the deployment has a version to roll back to
  * @param notes which overrides the shipped version supersedes, and which hide it although it is
  *     newer; and how a new version fares on probation
  * @param signers the certificates whose valid signatures cover every entry, trusted or not; empty
@@ -26,6 +27,7 @@ public record PluginSummary(
     Optional<PluginOwner> owner,
     List<String> files,
     boolean shipped,
+    boolean hasPrevious,
     List<String> notes,
     Optional<List<Signer>> signers) {
   /** A certificate's distinguished name, and its SHA-256 in lowercase hexadecimal. */

@@ -193,11 +193,18 @@ final class Browser implements AutoCloseable {
     driver.findElements(By.cssSelector("dialog [type=checkbox]")).forEach(WebElement::click);
   }
 
-  /** Saves the page as on a desktop and as on a phone, and checks that it fits their widths. */
+  /**
+   * Saves the page as on a phone and a laptop, and checks that it fits their widths. {@code
+   * -Dstillpoint.screenshots=true} adds a wide screen and the dark theme.
+   */
   void screenshots(String name) throws IOException {
-    savePage(name, 1280);
-    emulate(390, "dark");
-    savePage(name + "-phone", 390);
+    boolean all = Boolean.getBoolean("stillpoint.screenshots");
+    for (int width : all ? List.of(390, 1366, 1920) : List.of(390, 1366)) {
+      for (String scheme : all ? List.of("light", "dark") : List.of("light")) {
+        emulate(width, scheme);
+        savePage(name + "-" + width + "-" + scheme, width);
+      }
+    }
     emulate(1280, "light");
   }
 

@@ -36,7 +36,11 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.DescribeTableRequest;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
+import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 
 /**
  * Operates the web console in Chromium, and leaves screenshots of its states in {@code
@@ -89,7 +93,9 @@ class ConsoleIT {
   @Tag("OPS-19")
   void addsInstanceAndFollowsItsRollout() throws Exception {
     browser.open(admin.address());
-    visit("Backends", "etc/io.stillpoint.sqlite-local.cfg");
+    visit("Instances", "No table is on this instance");
+    browser.run("document.querySelector('summary').click()");
+    browser.awaitText("etc/io.stillpoint.sqlite-local.cfg");
     browser.click("Add instance");
     signIn(
         AdminClient.parse(
@@ -111,7 +117,7 @@ class ConsoleIT {
     browser.screenshots("instance-form");
     browser.click("Save on all servers");
     browser.awaitText(
-        "Rollout of instance second Completed 1 server.*second Change Remove Serving");
+        "Rollout of instance second Completed 1 server.*second io\\S+ \\S+ Change Remove Serving");
     browser.screenshots("instance-added");
     browser.click("Remove second");
     browser.click("Remove");
@@ -166,20 +172,90 @@ class ConsoleIT {
             .asText();
     visit("Jobs", "Orders Backup Copying Copying · \\d+%.*Orders Backup Completed");
     admin.shell("job:cancel", job);
-    visit("Backends", "io.stillpoint.postgres \\d.*Snapshot permits used 0 of");
+    visit("Instances", "io.stillpoint.postgres \\d.*Orders.*Snapshot permits 0 of");
     assertFalse(browser.text().contains("Drop poller"));
     try (Connection holder = lockAllRelations("ACCESS SHARE");
         DynamoDbClient sdk = SdkClient.connect(server.endpoint(), Workloads.TIMEOUT, 1)) {
       sdk.deleteTable(request -> request.tableName("Orders"));
       visit(
           "Poller",
-          "Retrying 1 table cannot be dropped yet.*Lock holder.*Orders pg.*AccessShareLock");
+          "Orders pg.*another server or program.*AccessShareLock.*Retrying 1 table cannot be dropped yet");
       browser.click("Wake now");
-      browser.awaitText("Operator request 1.*operator request \\(1\\)");
+      browser.awaitText("operator request \\(1\\).*Operator request 1");
       browser.awaitText("table deleted \\(1\\)");
       browser.screenshots("poller");
       holder.rollback();
     }
+  }
+
+  @Test
+  @Tag("browser")
+  void closesTheExportThatBlocksADrop() throws Exception {
+    admin.shell("setting:set", "default=pg");
+    String token =
+        AdminClient.parse(
+                admin.shell(
+                    "operator:create", "ada", "--role=administrator", "--edit-items", "--json"))
+            .get("token")
+            .asText();
+    try (DynamoDbClient sdk = SdkClient.connect(server.endpoint(), Workloads.TIMEOUT, 1)) {
+      sdk.createTable(
+          table ->
+              table
+                  .tableName("Orders")
+                  .billingMode("PAY_PER_REQUEST")
+                  .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build())
+                  .attributeDefinitions(
+                      AttributeDefinition.builder()
+                          .attributeName("id")
+                          .attributeType("N")
+                          .build()));
+      sdk.waiter()
+          .waitUntilTableExists(
+              DescribeTableRequest.builder().tableName("Orders").build(), Waits.fastPolling());
+      for (int i = 0; i < 200; i++) {
+        // A snapshot releases its lock once it has fetched its last page of 2 MB.
+        Map<String, AttributeValue> item =
+            Map.of(
+                "id",
+                AttributeValue.fromN(Integer.toString(i)),
+                "text",
+                AttributeValue.fromS("x".repeat(50_000)));
+        sdk.putItem(put -> put.tableName("Orders").item(item));
+      }
+    }
+    browser.open(admin.address().resolve("#sign-in=" + token));
+    browser.awaitText("Signed in as ada");
+    browser.click("Data");
+    browser.awaitText("Orders pg Active 0 200");
+    browser.click("Orders");
+    browser.click("Export Orders");
+    browser.click("Start export");
+    browser.awaitText("exports/000000000000-Orders-\\S+jsonl has begun");
+    browser.click("Close");
+    browser.awaitText("Export to a file Completed 200 items");
+    try (Stream<Path> files = Files.list(data.resolve("exports"))) {
+      assertEquals(200, Files.readAllLines(files.findAny().orElseThrow()).size());
+    }
+
+    browser.click("Export Orders");
+    browser.type("[name=rate]", "1");
+    browser.acceptAll();
+    browser.click("Start export");
+    browser.click("Close");
+    browser.awaitText("Export to a file Running.*\\d% · \\d+ of 200 · 1/s · .{3,12} left");
+    browser.click("Delete table");
+    browser.type("[name=confirmation]", "Orders");
+    browser.click("Delete table");
+    browser.awaitElement("body:not(:has(dialog))");
+    browser.click("Storage");
+    browser.awaitText(
+        "Snapshot permits 1 of \\d+ Snapshot (\\d+) Orders export to .*Deferred drops Orders pg.*Waits for snapshot \\1: export to");
+    assertFalse(browser.text().contains("Move"), browser::text);
+    browser.screenshots("blocked-drop");
+    browser.click("Close");
+    browser.click("Close snapshot");
+    browser.awaitText("^(?!.*(Deferred drops|Orders)).*pg io.*Snapshot permits 0 of");
   }
 
   @Test
@@ -189,6 +265,7 @@ class ConsoleIT {
     visit(
         "Plugins",
         "sqlite 0.1.0.* Active local Not signed Shipped with the server.*Uploads are off");
+    assertFalse(browser.text().contains("Roll back"));
     Files.write(data.resolve("etc/io.stillpoint.admin.cfg"), List.of("pluginUpload=true"));
     browser.click("Update sqlite");
     signIn(admin.newToken());
@@ -199,6 +276,7 @@ class ConsoleIT {
       browser.click("Update now");
       browser.awaitText(
           "sqlite 0.1.7 .*Signed by CN=Example Vendor.*Completed Verify Stage Probe Drain requests Stop Start Wait for instances Resume requests Save .*Clients saw a pause of");
+      browser.awaitElement("[aria-label='Roll back sqlite']");
       load.awaitAcknowledged();
 
       // The class exists, so the jar passes verification, but it is not an activator.
@@ -244,7 +322,7 @@ class ConsoleIT {
     upload(FaultyJar.write(jars.resolve("extra.jar"), "extra", "blocks in deactivation"));
     browser.click("Install now");
     browser.awaitText(
-        "com.example.extra Active extra .*Apply com.example.extra 1.0.0 \\S+ Completed");
+        "com.example.extra Active extra .*Apply com.example.extra 1.0.0 .{1,12} Completed");
     for (String action : List.of("Stop", "Start", "Uninstall")) {
       browser.click(action + " extra");
       browser.awaitText(action + " extra\\?");
@@ -256,7 +334,7 @@ class ConsoleIT {
         System.setProperty(FaultyBackend.RELEASE, "true");
       }
       String title = action.equals("Uninstall") ? "Apply the removal of" : action;
-      browser.awaitText(title + " com.example.extra \\S+ Completed");
+      browser.awaitText(title + " com.example.extra .{1,12} Completed");
       browser.awaitText(action.equals("Start") ? "extra Active extra" : "^(?!.*extra Active)");
     }
     try (DynamoDbClient sdk = SdkClient.connect(server.endpoint(), Workloads.TIMEOUT, 1)) {
@@ -332,7 +410,7 @@ class ConsoleIT {
     visit("Health", "Metadata store Failed");
     admin.shell("backend:start", "sqlite");
 
-    browser.click("Overview");
+    browser.click("Monitor");
     browser.emulate(400, "light");
     Bundle console =
         Stream.of(server.context().getBundles())
@@ -350,7 +428,7 @@ class ConsoleIT {
   }
 
   private void openMoveDialog() throws Exception {
-    browser.click("Tables");
+    browser.click("Data");
     browser.awaitText("Orders local");
     browser.click("Move Orders");
   }
@@ -369,7 +447,7 @@ class ConsoleIT {
   }
 
   private void visit(String page, String expected) throws Exception {
-    browser.click(page);
+    browser.run("location.hash = arguments[0]", page.toLowerCase(Locale.ROOT));
     browser.awaitText(expected);
     browser.screenshot(page.toLowerCase(Locale.ROOT));
   }

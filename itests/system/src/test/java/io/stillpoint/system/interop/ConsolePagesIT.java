@@ -37,7 +37,7 @@ import org.openqa.selenium.Keys;
 class ConsolePagesIT {
   private static final String ORDERS = "tables/000000000000/Orders";
   private static final List<String> PAGES =
-      List.of(ORDERS, "items", "recovery", "migrations", "servers");
+      List.of(ORDERS, "items", "backups", "migrations", "servers");
   private static final String MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>";
   private static final String DIGITS = "12345678901234567890123456789012345678";
 
@@ -141,7 +141,7 @@ class ConsolePagesIT {
   void backsUpVerifiesAndRestoresByKeyboard() throws Exception {
     start(FelixServer.start(data, "path=data/local.db"));
     browser.screenshots("items-empty");
-    visit("recovery", "No backups yet.*No table has an archive");
+    visit("backups", "No backups yet.*No table has an archive");
     browser.screenshots("recovery-empty");
     createOrders();
     call(
@@ -150,7 +150,7 @@ class ConsolePagesIT {
     call(
         "UpdateContinuousBackups",
         "{'TableName':'Orders','PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':true}}");
-    browser.press("Tables");
+    browser.press("Data");
     browser.press("Orders");
     browser.awaitText(
         "Stream lag \\d.*Archive lag \\d.*Requests per second [1-9].*Partition key id \\(S\\).*local on sqlite.*New image.*35 days.*expires.*team=shop"
@@ -161,7 +161,7 @@ class ConsolePagesIT {
     browser.awaitFocus("Back up");
     browser.press("Back up");
     browser.keys(Keys.TAB, "nightly", Keys.ENTER);
-    browser.awaitText("nightly Orders Available \\S+ 120 items");
+    browser.awaitText("nightly Orders Available .{1,12} 120 items");
     browser.press("Verify table");
     browser.keys(Keys.SPACE);
     browser.press("Start verification");
@@ -169,7 +169,7 @@ class ConsolePagesIT {
     browser.awaitText("Archive Intact");
     browser.screenshots("table");
 
-    browser.press("Recovery");
+    browser.press("Backups");
     browser.press("Verify nightly");
     browser.press("Verify backup");
     browser.awaitText("nightly Orders Intact");
@@ -188,7 +188,7 @@ class ConsolePagesIT {
         Files.write(file, new byte[9]);
       }
     }
-    visit("recovery", "nightly");
+    visit("backups", "nightly");
     browser.press("Verify nightly");
     browser.press("Verify backup");
     browser.awaitText("nightly Orders Failed");
@@ -243,7 +243,7 @@ class ConsolePagesIT {
     browser.screenshots("timeline");
     browser.press("Start restore");
     browser.awaitText("Orders-restored Restore Completed 120");
-    visit("recovery", "Restore to a time");
+    visit("backups", "Restore to a time");
     browser.press("Restore to a time: Orders");
     browser.type("[name=name]", "Latest" + Keys.ENTER);
     browser.awaitText("Latest Restore Completed 119");
@@ -419,7 +419,7 @@ class ConsolePagesIT {
     browser.type("[type=search]", "0999");
     browser.press("table0999");
     browser.awaitText("table/table0999");
-    visit("recovery", "Page 1 of 2");
+    visit("backups", "Page 1 of 2");
     browser.type("[type=search]", "TABLE0050");
     browser.awaitText("Newest first table0050 table0050 Available (?!.*Page)");
   }

@@ -184,6 +184,27 @@ class ConsoleTourIT {
   }
 
   @Test
+  void offersViewerNoAction() throws Exception {
+    signIn("eve", shop.createOperator("eve --role=viewer"));
+    for (String page : List.of(ORDERS, "#tables", "#backups", "#jobs", "#instances", "#plugins")) {
+      visit(page);
+      assertEquals(
+          List.of("Exact times"),
+          browser.texts("return " + BUTTONS + ".map((each) => each.innerText)"),
+          page);
+    }
+  }
+
+  @Test
+  void showsExactTimesOnRequest() throws Exception {
+    visit(ORDERS);
+    browser.awaitText("Created (just now|\\d+ \\S+ ago)");
+    browser.click("Exact times");
+    browser.awaitText("Created \\d{4}-\\S+Z");
+    browser.click("Exact times");
+  }
+
+  @Test
   void navigationSharesOneRowWithTheAccount() {
     assertEquals(
         browser.run("return document.querySelector('.brand').offsetHeight"),

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param itemsPerSecond the rate limit, or 0 for none
  * @param anyOrder whether to use the backend's fastest read order instead of key order
  * @param logical whether to make a logical copy, which needs no snapshot and is not of one instant
+ * @param expectedItems the total that the export's job shows, or 0 if it is unknown
  */
 public record ExportRequest(
     String account,
@@ -19,10 +20,22 @@ public record ExportRequest(
     @Nullable Path file,
     long itemsPerSecond,
     boolean anyOrder,
-    boolean logical) {
+    boolean logical,
+    long expectedItems) {
   public ExportRequest {
     Objects.requireNonNull(account, "account");
     Objects.requireNonNull(table, "table");
+  }
+
+  /** Creates a request for a table of unknown size. */
+  public ExportRequest(
+      String account,
+      String table,
+      @Nullable Path file,
+      long itemsPerSecond,
+      boolean anyOrder,
+      boolean logical) {
+    this(account, table, file, itemsPerSecond, anyOrder, logical, 0);
   }
 
   /** Creates a request for an export in key order with no rate limit. */

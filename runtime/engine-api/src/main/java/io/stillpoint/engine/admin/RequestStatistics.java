@@ -1,6 +1,9 @@
 package io.stillpoint.engine.admin;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Reports the requests that the engine has completed since it started (OPS-7). Thread-safe. */
@@ -20,6 +23,21 @@ public interface RequestStatistics {
    * block.
    */
   List<RequestCounts> counts();
+
+  /**
+   * A request of a client.
+   *
+   * @param error its type and message, which may quote values and so must not be logged
+   */
+  record Recent(
+      Instant time,
+      String operation,
+      List<String> tables,
+      Duration duration,
+      Optional<String> error) {}
+
+  /** Returns the latest requests, newest first. Empty without {@code --dev}. Does not block. */
+  List<Recent> recent();
 
   /** Returns the requests by table, account and key. */
   Usage usage();

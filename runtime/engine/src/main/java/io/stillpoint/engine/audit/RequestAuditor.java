@@ -142,9 +142,7 @@ public final class RequestAuditor {
             operation == null ? "Unknown" : operation.apiName(),
             call == null ? "" : tables(call),
             resultOf(error, call))
-        .with(
-            "error",
-            error == null ? "" : error.wireName().substring(error.wireName().indexOf('#') + 1))
+        .with("error", error == null ? "" : error.shortName())
         .with("account", verified ? caller.account() : "")
         .with("claimedKey", verified ? "" : authenticator.claimedKey(request.envelope()))
         .with("requestId", request.id());

@@ -11,6 +11,7 @@ import io.stillpoint.engine.request.Request;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -33,6 +34,8 @@ public final class RequestRecorder implements RequestListener {
   private final UsageTracker usage;
   private final FailingTables failingTables;
   private final Map<String, Map<String, Series>> byInstanceAndOperation = new ConcurrentHashMap<>();
+
+  private volatile @Nullable RecentRequests recent;
 
   public RequestRecorder(UsageTracker usage, FailingTables failingTables, RequestAuditor auditor) {
     this.usage = usage;
@@ -59,11 +62,26 @@ public final class RequestRecorder implements RequestListener {
     if (call != null) {
       failingTables.record(request.caller().account(), call.tables(), operation, failure);
     }
+    RecentRequests kept = recent;
+    if (kept != null) {
+      kept.add(request.caller(), operation, call, failure, nanos);
+    }
     // Authentication removes the envelope.
     if (request.envelope() == null) {
       usage.addRequest(
           request.caller(), call == null ? List.of() : call.resources(), failure, bucket, nanos);
     }
+  }
+
+  /** Keeps the latest requests from now on, which costs each of them a shared lock. */
+  public void keepRecent(InstantSource clock) {
+    recent = new RecentRequests(clock);
+  }
+
+  /** Returns the requests that are kept, newest first. */
+  public List<RequestStatistics.Recent> recent() {
+    RecentRequests kept = recent;
+    return kept == null ? List.of() : kept.list();
   }
 
   private Series seriesOf(String instance, String operation) {
@@ -104,10 +122,7 @@ public final class RequestRecorder implements RequestListener {
       errors.forEach(
           (type, count) ->
               failed.add(
-                  new RequestCounts.ErrorCount(
-                      type.wireName().substring(type.wireName().indexOf('#') + 1),
-                      type.status(),
-                      count.sum())));
+                  new RequestCounts.ErrorCount(type.shortName(), type.status(), count.sum())));
       return new RequestCounts(
           operation,
           instance,

@@ -187,7 +187,7 @@ public final class SnapshotAdmin implements Snapshots {
           if (closed) {
             throw new SnapshotExpiredException("the engine stopped");
           }
-          job.report(new Work(sofar.items(), 0), sofar.bytes());
+          job.report(new Work(sofar.items(), request.expectedItems()), sofar.bytes());
           return !job.isCanceled() && progress.test(sofar);
         };
     ExportSummary result =

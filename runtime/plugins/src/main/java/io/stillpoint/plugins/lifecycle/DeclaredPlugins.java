@@ -117,13 +117,18 @@ public final class DeclaredPlugins {
         "Check " + bundle,
         () -> {
           requireNoFile(bundle);
-          String key = Plugin.keyOf(bundle);
-          if (basis.previous().get(key) instanceof Plugin plugin && !plugin.isAbsent()) {
-            return plugin;
-          }
-          throw new RejectedJarException(
-              "The deployment has no previous version of " + bundle + ".");
+          return previous(bundle, basis)
+              .orElseThrow(
+                  () ->
+                      new RejectedJarException(
+                          "The deployment has no previous version of " + bundle + "."));
         });
+  }
+
+  static Optional<Plugin> previous(String bundle, Declarations basis) {
+    return basis.previous().get(Plugin.keyOf(bundle)) instanceof Plugin plugin && !plugin.isAbsent()
+        ? Optional.of(plugin)
+        : Optional.empty();
   }
 
   /** Checks that this server could return to the shipped bundle, and returns that declaration. */

@@ -64,6 +64,7 @@ public final class PluginManager implements Plugins {
 
   private final ChangeJournal journal = new ChangeJournal();
   private final BackendBundles bundles;
+  private final Deployment deployment;
   private final PluginFolders folders;
   private final PluginStore store;
   private final StoredJars jars;
@@ -96,6 +97,7 @@ public final class PluginManager implements Plugins {
       @Reference BackendBundles bundles)
       throws IOException {
     this.bundles = bundles;
+    this.deployment = deployment;
     folders = PluginFolders.of(context).createMissing();
     store = new PluginStore(PluginFolders.dataFolder(context));
     copies = new JarCopies(folders, store);
@@ -256,6 +258,7 @@ public final class PluginManager implements Plugins {
               Optional.empty(),
               List.of(),
               copies.isShipped(jar.symbolicName()),
+              /* hasPrevious= */ false,
               List.of(),
               Optional.of(JarSigners.of(jar.file())));
         });
@@ -278,6 +281,7 @@ public final class PluginManager implements Plugins {
         Optional.of(owners.effective()),
         owners.files().stream().map(file -> "deploy/" + file.getFileName()).toList(),
         copies.isShipped(bundle.getSymbolicName()),
+        DeclaredPlugins.previous(bundle.getSymbolicName(), deployment.lastKnown()).isPresent(),
         Stream.concat(owners.notes().stream(), probation.describe(backend).stream()).toList(),
         signers.of(bundle));
   }

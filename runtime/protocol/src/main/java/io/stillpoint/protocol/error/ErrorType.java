@@ -72,6 +72,11 @@ public enum ErrorType {
     return wireName;
   }
 
+  /** Returns the wire name without its namespace, such as {@code ValidationException}. */
+  public String shortName() {
+    return wireName.substring(wireName.indexOf('#') + 1);
+  }
+
   /**
    * Returns the name of the response member for the text. DynamoDB capitalizes it for some errors.
    */

@@ -142,10 +142,9 @@ public final class ErrorResponses {
 
   /** Names the tables, because messages such as "Requested resource not found" do not. */
   private static String reason(ServiceException failure, List<TableRef> tables) {
-    String type = failure.type().wireName();
     StringJoiner names = new StringJoiner(", ", " on ", "").setEmptyValue("");
     tables.stream().map(TableRef::name).distinct().forEach(names::add);
     String message = Throwables.message(failure).isEmpty() ? "" : ": " + ClientMessages.of(failure);
-    return type.substring(type.indexOf('#') + 1) + names + message;
+    return failure.type().shortName() + names + message;
   }
 }
