@@ -188,6 +188,17 @@ class AuthorizationTest {
   }
 
   @Test
+  void judgesListStreamsByTheTableThatItNames() {
+    String streams = TABLES + "Music/stream/*";
+    assertDenied(
+        with(owner, ALLOW_ALL, statement("Deny", "ListStreams", streams)), "ListStreams", MUSIC);
+    Client limited = with(owner, statement("Allow", "ListStreams", streams));
+    assertAllowed(limited, "ListStreams", MUSIC);
+    assertDenied(limited, "ListStreams", "{'TableName':'Other'}");
+    assertDenied(limited, "ListStreams", "{}");
+  }
+
+  @Test
   void givesBuiltInRolesNoOtherRole() {
     AccessRequest assume =
         new AccessRequest(
