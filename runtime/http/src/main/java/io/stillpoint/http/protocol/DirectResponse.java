@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param response the status and body
  * @param type the body's content type
- * @param close whether to close the connection afterwards, because its remaining input is unusable
+ * @param close whether to close the connection afterwards, as when its remaining input is unusable
  */
 public record DirectResponse(Response response, MediaType type, boolean close) {
   private static final String DYNAMODB = "com.amazonaws.dynamodb.v20120810#";
@@ -31,6 +31,16 @@ public record DirectResponse(Response response, MediaType type, boolean close) {
     Bytes body = Bytes.utf8("{\"__type\":\"" + CORAL + "UnknownOperationException\"}");
     return new DirectResponse(new Response(400, body), type, false)
         .withReason("The X-Amz-Target header is missing, or names no operation of DynamoDB.");
+  }
+
+  /** Returns DynamoDB Local's error for a call to another AWS service. Tools test for its code. */
+  public static DirectResponse invalidAction() {
+    return json(
+        400,
+        DYNAMODB + "InvalidAction",
+        "The request is for another AWS service. Stillpoint serves DynamoDB and its streams.",
+        MediaType.JSON_1_0,
+        false);
   }
 
   /** Returns DynamoDB's response to GET /, including the trailing space. */

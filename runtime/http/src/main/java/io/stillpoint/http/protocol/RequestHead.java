@@ -11,6 +11,7 @@ import io.netty.util.AsciiString;
 import io.stillpoint.engine.request.ApiOperation;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,14 @@ public final class RequestHead {
 
   static final AsciiString TARGET = AsciiString.cached("x-amz-target");
   private static final AsciiString FETCH_MODE = AsciiString.cached("sec-fetch-mode");
+
+  /** The start of an X-Amz-Target such as {@code AmazonSQS.SendMessage}. */
+  private static final Pattern OTHER_TARGET = Pattern.compile("(?!DynamoDB|Stillpoint\\.)[^.]+\\.");
+
+  /**
+   * The end of a signature's credential scope, which is all that a REST call says of its service.
+   */
+  private static final Pattern OTHER_SCOPE = Pattern.compile("/(?!dynamodb/)[\\w-]+/aws4_request");
 
   private RequestHead() {}
 
@@ -77,9 +86,24 @@ public final class RequestHead {
     HttpMethod method = request.method();
     if ((method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD))
         && isRoot(request.uri())) {
-      // The answer to a probe is no rejection, whatever its status.
-      return health.apply(method).withReason(null);
-    } else if (!method.equals(HttpMethod.POST)) {
+      // The answer to a probe is no rejection, whatever its status. Jest's preset never reads the
+      // body, and an open connection would keep its process running.
+      DirectResponse answer = health.apply(method).withReason(null);
+      return new DirectResponse(answer.response(), answer.type(), /* close= */ true);
+    }
+    DirectResponse rejection = checkApi(request);
+    return rejection != null && isForOtherService(headers)
+        ? DirectResponse.invalidAction()
+        : rejection;
+  }
+
+  private static boolean isForOtherService(HttpHeaders headers) {
+    return OTHER_TARGET.matcher(headers.get(TARGET, "")).lookingAt()
+        || OTHER_SCOPE.matcher(headers.get(HttpHeaderNames.AUTHORIZATION, "")).find();
+  }
+
+  private static @Nullable DirectResponse checkApi(HttpRequest request) {
+    if (!request.method().equals(HttpMethod.POST)) {
       return DirectResponse.notAnApiRequest();
     }
     MediaType type = MediaType.of(request);
@@ -89,7 +113,7 @@ public final class RequestHead {
     if (type == MediaType.QUERY) {
       return null;
     }
-    String target = headers.get(TARGET);
+    String target = request.headers().get(TARGET);
     return target != null && hasValidPrefix(target, operation(request))
         ? null
         : DirectResponse.unknownOperation(type);

@@ -1,6 +1,7 @@
 package io.stillpoint.http.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.http.config.Settings;
 import io.stillpoint.server.config.Development;
@@ -21,12 +22,21 @@ class ProbeTest {
   void answersLikeDynamoDbLocalOnlyWhenAskedAndReady(
       String property, Phase phase, int head, int get) throws Exception {
     Settings settings = Settings.of(Map.of("port", 0), Map.of(property, "true")::get);
-    try (HttpServer server = new HttpServer(settings, TestEngine::new, () -> phase);
-        RawClient client = new RawClient(server.address())) {
-      RawClient.RawResponse response = client.call("HEAD / HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    try (HttpServer server = new HttpServer(settings, TestEngine::new, () -> phase)) {
+      RawClient.RawResponse response = probe(server, "HEAD");
       assertEquals(head, response.status());
       assertEquals("", response.text());
-      assertEquals(get, client.call("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n").status());
+      assertEquals(get, probe(server, "GET").status());
+    }
+  }
+
+  private static RawClient.RawResponse probe(HttpServer server, String method) throws Exception {
+    try (RawClient client = new RawClient(server.address())) {
+      RawClient.RawResponse response =
+          client.call(method + " / HTTP/1.1\r\nHost: localhost\r\n\r\n");
+      assertEquals("close", response.header("connection"));
+      assertTrue(client.isClosedByServer());
+      return response;
     }
   }
 }

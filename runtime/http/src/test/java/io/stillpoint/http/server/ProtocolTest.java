@@ -16,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests request header validation and response headers. */
@@ -109,6 +110,27 @@ class ProtocolTest extends ServerTest {
     assertEquals("3552371480", response.header("x-amz-crc32"));
   }
 
+  /** Clients such as ScalarDB point their other AWS clients at DynamoDB's endpoint too. */
+  @ParameterizedTest
+  @CsvSource({
+    "/, x-amz-json-1.1, X-Amz-Target: AnyScaleFrontendService.DeleteScalingPolicy",
+    "/, x-amz-json-1.0, X-Amz-Target: AmazonSQS.SendMessage",
+    "/, x-amz-cbor-1.1, X-Amz-Target: Kinesis_20131202.PutRecord",
+    "/functions, json, Authorization: AWS4-HMAC-SHA256 Credential=k/20260101/eu/lambda/aws4_request"
+  })
+  void rejectsCallToAnotherServiceAsInvalidAction(String path, String type, String header)
+      throws Exception {
+    start();
+    RawClient client = connect();
+    RawResponse response =
+        client.call(
+            "POST %s HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/%s\r\n%s\r\nContent-Length: 2\r\n\r\n{}"
+                .formatted(path, type, header));
+    assertEquals(400, response.status());
+    assertTrue(response.text().contains("#InvalidAction\""), response.text());
+    assertEquals(200, client.call(post("Echo", "{}")).status(), "the connection stays usable");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"PUT", "DELETE", "PATCH", "OPTIONS", "TRACE", "BREW"})
   void returns404ForOtherMethods(String method) throws Exception {
@@ -136,7 +158,7 @@ class ProtocolTest extends ServerTest {
     start();
     RawClient client = connect();
     for (String host : List.of("localhost", "unknown.example")) {
-      RawResponse head = client.call("HEAD / HTTP/1.1\r\nHost: " + host + "\r\n\r\n");
+      RawResponse head = connect().call("HEAD / HTTP/1.1\r\nHost: " + host + "\r\n\r\n");
       assertEquals(host.equals("localhost") ? 404 : 403, head.status());
       assertEquals("", head.text(), "a response to HEAD must have no body");
     }
