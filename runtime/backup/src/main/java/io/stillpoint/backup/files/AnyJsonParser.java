@@ -163,6 +163,8 @@ final class AnyJsonParser implements ItemParser {
       }
     }
     Json.Obj item = isWrapper(object, partitionKey) ? unwrap(object, "Item") : object;
+    // Check first: an unknown layout would also break the limits on size and nesting.
+    ItemParser.requireKey(partitionKey, item.members().keySet());
     Json.Obj typed = item.get(partitionKey) instanceof Json.Obj ? item : withTypes(item);
     return StoredItem.of(ImportTable.item(new Json.Obj(Map.of("Item", typed))));
   }

@@ -11,6 +11,7 @@ import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.model.ImportFormat;
 import io.stillpoint.protocol.model.ImportTable;
 import io.stillpoint.protocol.model.StoredItem;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CsvParser implements ItemParser {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
+  private static final int PREVIEW_BYTES = 8 << 10;
 
   /**
    * A final line that reveals an unclosed quote, which the library would extend to the end of the
@@ -44,12 +46,27 @@ final class CsvParser implements ItemParser {
 
   private final Iterator<CsvRecord> records;
   private final Map<String, AttributeValue.Type> keyTypes = new HashMap<>();
+  private final @Nullable String requiredColumn;
   private List<String> header;
   private long line;
 
-  CsvParser(InputStream in, ImportFormat format, TableDefinition table) throws IOException {
+  /**
+   * Creates a parser.
+   *
+   * @param local whether this is an operator's file. Its header line must name the partition key,
+   *     and may reveal another delimiter than the format's
+   */
+  CsvParser(InputStream in, ImportFormat format, TableDefinition table, boolean local)
+      throws IOException {
+    requiredColumn = local && format.header().isEmpty() ? table.key().hash().name() : null;
+    BufferedInputStream buffered = new BufferedInputStream(in);
+    char delimiter =
+        requiredColumn == null
+            ? format.delimiter()
+            : findDelimiter(buffered, requiredColumn, format.delimiter());
     InputStream terminated =
-        new SequenceInputStream(in, new ByteArrayInputStream(Bytes.utf8("\n" + sentinel).array()));
+        new SequenceInputStream(
+            buffered, new ByteArrayInputStream(Bytes.utf8("\n" + sentinel).array()));
     PushbackReader reader =
         new PushbackReader(new InputStreamReader(terminated, StandardCharsets.UTF_8.newDecoder()));
     int first = reader.read();
@@ -63,7 +80,7 @@ final class CsvParser implements ItemParser {
             .build();
     records =
         CsvReader.builder()
-            .fieldSeparator(format.delimiter())
+            .fieldSeparator(delimiter)
             .maxBufferSize(MAX_LINE_BYTES)
             .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
             .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
@@ -74,6 +91,21 @@ final class CsvParser implements ItemParser {
             table.key().attributes().stream(),
             table.indexes().stream().flatMap(index -> index.attributes().stream()))
         .forEach(key -> keyTypes.put(key.name(), key.type()));
+  }
+
+  /** Returns the delimiter that makes a name one of the first line's columns, or else the given. */
+  private static char findDelimiter(BufferedInputStream in, String column, char given)
+      throws IOException {
+    in.mark(PREVIEW_BYTES);
+    String preview = new String(in.readNBytes(PREVIEW_BYTES), StandardCharsets.UTF_8);
+    in.reset();
+    String names = preview.lines().findFirst().orElse("").replace("\"", "");
+    for (char each : new char[] {given, ';', '\t', '|'}) {
+      if ((each + names + each).contains(each + column + each)) {
+        return each;
+      }
+    }
+    return given;
   }
 
   @Override
@@ -90,6 +122,11 @@ final class CsvParser implements ItemParser {
     }
     if (header.isEmpty()) {
       header = record.getFields();
+      if (requiredColumn != null && !header.contains(requiredColumn)) {
+        // The line is not quoted, because it may be an item.
+        throw new IllegalArgumentException(
+            "the first line must name the columns, and lacks the key '" + requiredColumn + "'");
+      }
       return next();
     }
     return () -> decode(record);

@@ -4,6 +4,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.ReadableStore;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.model.FileFormat;
 import io.stillpoint.protocol.model.ImportFormat;
@@ -158,7 +159,7 @@ public final class ImportReader implements ItemSource {
         boolean anyLayout = local && file.md5() == null;
         InputStream in = anyLayout ? Utf8Stream.of(uncompressed) : uncompressed;
         return switch (byName ? FileFormat.ofName(file.key()) : format.type()) {
-          case CSV -> new CsvParser(in, format, table);
+          case CSV -> new CsvParser(in, format, table, local);
           case ION -> new IonParser(in);
           case DYNAMODB_JSON ->
               anyLayout
@@ -175,6 +176,11 @@ public final class ImportReader implements ItemSource {
 
       @Override
       void validate(StoredItem item) {
+        if (local) {
+          for (KeyAttribute key : table.key().attributes()) {
+            ItemParser.requireKey(key.name(), item.attributes().keySet());
+          }
+        }
         TableData.validate(table, item);
       }
 

@@ -2,6 +2,8 @@ package io.stillpoint.backup.files;
 
 import io.stillpoint.protocol.model.StoredItem;
 import java.io.IOException;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,4 +22,15 @@ interface ItemParser {
 
   /** Returns the number of the line being parsed, starting at 1. */
   long line();
+
+  /** Throws with the names that an item has instead of a key, which reveal a wrong layout. */
+  static void requireKey(String key, Set<String> attributes) {
+    if (!attributes.contains(key)) {
+      throw new IllegalArgumentException(
+          "the item lacks the key '"
+              + key
+              + "'. It has the attributes "
+              + new TreeSet<>(attributes));
+    }
+  }
 }

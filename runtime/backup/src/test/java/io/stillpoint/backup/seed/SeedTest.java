@@ -98,6 +98,8 @@ class SeedTest {
           !Select [0, !Split [., left.right]]                   | left
           !FindInMap [Stages, !Ref Stage, Name]                 | mapped
           !FindInMap [Stages, test, Name, DefaultValue: other]  | other
+          !Select [1, !Split [/, !Ref AWS::StackId]]            | local
+          !Select [4, !Split [-, !Select [2, !Split [/, !Ref AWS::StackId]]]] | 000000000000
           !If [Dev, yes, !Ref Open]                             | yes
           """)
   void resolvesFunctions(String value, String name) throws IOException {
@@ -115,6 +117,14 @@ class SeedTest {
           Stage          | prod    | !If [Prod, given, other]
           Names          | a,given | !Select [1, !Ref Names]
           AWS::StackName | given   | !Sub ${AWS::StackName}
+          AWS::StackName | given   | !Select [1, !Split [/, !Ref AWS::StackId]]
+          AWS::StackId   | given   | !Ref AWS::StackId
+          Key            | given   | !Ref Key
+          Key.KeyId      | given   | !Sub ${Key.KeyId}
+          Key.KeyId      | given   | !GetAtt Key.KeyId
+          Key.KeyId      | given   | !GetAtt [Key, KeyId]
+          dev-name       | given   | !ImportValue {'Fn::Sub': '${Stage}-name'}
+          ssm:/shop/name | iv      | !Sub 'g{{resolve:ssm:/shop/name}}en'
           """)
   void prefersGivenParameter(String name, String value, String function) throws IOException {
     parameters = Map.of(name, value);
@@ -145,8 +155,10 @@ class SeedTest {
           TableName: !Ref Stored                 | 18: the value of the parameter 'Stored' is in
           TableName: !Ref Typo                   | 18: the template has no parameter 'Typo'
           TableName: !Sub ${Key.Arn}             | 18: 'Key.Arn' has a value only in a deployed stack
-          TableName: !ImportValue x              | 18: a seed cannot resolve Fn::ImportValue
-          TableName: '{{resolve:ssm:x}}'         | 18: only AWS can resolve
+          TableName: !ImportValue x              | 18: 'x' has a value only in a deployed stack. Set it with --seed-parameter x=VALUE
+          TableName: !Base64 x                   | 18: a seed cannot resolve Fn::Base64
+          TableName: '{{resolve:ssm:x}}'         | 18: 'ssm:x' has a value only in a deployed stack
+          TableName: !Sub '{{resolve:${Stage}}}' | 18: only AWS can resolve
           TableName: !If [Dev]                   | 18: the list has no element at index 1
           TableName: !If [Loop, a, b]            | 10: the functions are circular
           TableName: !Ref Orders                 | 18: the functions are circular
@@ -180,6 +192,53 @@ class SeedTest {
   void namesSkippedProperty(String property, String skipped) throws IOException {
     writeTemplate(property);
     assertNoted("template.yaml, line 18: skipped " + skipped);
+  }
+
+  @Test
+  void namesEachStreamEvent() throws IOException {
+    write(
+        "a.yaml",
+        """
+        Resources:
+          Orders: {Type: 'AWS::Serverless::SimpleTable'}
+          Ship:
+            Type: AWS::Serverless::Function
+            Properties:
+              Events:
+                OnOrder: {Type: DynamoDB, Properties: {Stream: !GetAtt Orders.StreamArn}}
+                OnCall: {Type: Api}
+          Bill:
+            Type: AWS::Lambda::EventSourceMapping
+            Properties: {EventSourceArn: !ImportValue x, StartingPosition: LATEST}
+          Queue:
+            Type: AWS::Lambda::EventSourceMapping
+            Properties: {EventSourceArn: !ImportValue y}
+          Audit:
+            Type: AWS::Pipes::Pipe
+            Properties: {SourceParameters: {DynamoDBStreamParameters: {StartingPosition: LATEST}}}
+          Odd: {Type: 'AWS::Serverless::Function', Properties: {Events: [x]}}
+        """);
+    assertEquals(
+        List.of(
+            "7: skipped the stream event 'OnOrder' of 'Ship'",
+            "9: skipped the stream event 'Bill'",
+            "15: skipped the stream event 'Audit'"),
+        read().notes().stream()
+            .filter(note -> note.contains("stream event"))
+            .map(note -> note.replaceFirst(".*, line (.*'): .*", "$1"))
+            .toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"v;id~1,5;a", "'v'\t'id'~1,5\ta", "id|v~a|1,5", "id,v,w;id~a,'1,5',"})
+  void findsDelimiterOfCsv(String text) throws IOException {
+    writeTemplate("");
+    write("Orders.csv", text.replace('~', '\n'));
+    SeedTable table = read().tables().get(0);
+    try (var items =
+        LocalFiles.open(table.items(), LocalFiles.BY_NAME, define(table.request())).open(0)) {
+      assertEquals("{\"id\":{\"S\":\"a\"},\"v\":{\"S\":\"1,5\"}}", items.next().json().utf8());
+    }
   }
 
   @Test
@@ -334,6 +393,11 @@ class SeedTest {
           Orders.json | {'Item':{'id':{'S':'a'}},'v':{'S':'hush'}} | line 1: 'v' is outside the Item
           a.json      | {'Orders':[{'PutRequest':{'Item':{'id':'a'},'v':'hush'}}]} | 'v' is outside the Item
           a.json      | {'Orders':[{'PutRequest':{'Item':{'id':'a'}},'v':'hush'}]} | 'v' is outside the PutRequest
+          Orders.json | [{'Put':{'Item':{'id':{'S':'hush'}}}}] | line 1: the item lacks the key 'id'. It has the attributes [Put]
+          Orders.json | {'Responses':{'Orders':[{'id':{'S':'hush'}}]},'UnprocessedKeys':{}} | the attributes [Responses, UnprocessedKeys]
+          Orders.json | {'Item':{'ID':{'S':'hush'}}}        | the attributes [ID]
+          Orders.ion  | {Item:{ID:'hush'}}                  | the attributes [ID]
+          Orders.csv  | hush,b~c,d                          | line 1: the first line must name the columns, and lacks the key 'id'
           Orders.yml  | Resources: {Orders: {Type: 'AWS::Serverless::SimpleTable'}} | is already defined in
           """)
   void refusesFileWithItsRealCause(String name, String text, String message) throws IOException {

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  */
 final class Intrinsics {
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^{}]*)}");
+  private static final Pattern DYNAMIC_REFERENCE = Pattern.compile("\\{\\{resolve:([^{}]+)}}");
 
   /** Far more than any property of a table can hold. */
   private static final int MAX_TEXT_LENGTH = 10_000;
@@ -57,7 +58,7 @@ final class Intrinsics {
       if (node instanceof Node.Mapping) {
         return evaluateMembers(node);
       } else if (node instanceof Node.Text && node.text().contains("{{resolve:")) {
-        throw node.error("only AWS can resolve a dynamic reference");
+        return replaceDynamicReferences(node);
       }
       return node instanceof Node.Sequence ? node.map(this::evaluate) : node;
     } catch (DefinitionException e) {
@@ -65,6 +66,28 @@ final class Intrinsics {
     } finally {
       depth--;
     }
+  }
+
+  private Node replaceDynamicReferences(Node text) {
+    String replaced =
+        DYNAMIC_REFERENCE
+            .matcher(text.text())
+            .replaceAll(found -> Matcher.quoteReplacement(deployed(found.group(1), text).text()));
+    if (replaced.contains("{{resolve:")) {
+      throw text.error("only AWS can resolve a dynamic reference that is built from parts");
+    }
+    return result(text, replaced);
+  }
+
+  /** Returns what {@code --seed-parameter} gives in place of a value that only AWS has. */
+  private Node deployed(String name, Node at) {
+    parameters.declare(Set.of(name));
+    String problem = "'" + name + "' has a value only in a deployed stack. " + remedy(name);
+    return result(at, parameters.get(name).orElseThrow(() -> at.error(problem)));
+  }
+
+  private static String remedy(String name) {
+    return "Set it with --seed-parameter " + name + "=VALUE";
   }
 
   /** Returns whether the condition with a name is true. */
@@ -91,6 +114,13 @@ final class Intrinsics {
   private Node call(String function, Node input) {
     return switch (function) {
       case "Ref" -> reference(evaluate(input).text(), input);
+      case "Fn::GetAtt" ->
+          deployed(
+              input instanceof Node.Sequence
+                  ? argument(input, 0).text() + "." + argument(input, 1).text()
+                  : evaluate(input).text(),
+              input);
+      case "Fn::ImportValue" -> deployed(evaluate(input).text(), input);
       case "Fn::Sub" -> substitute(input);
       case "Fn::Join" -> join(input);
       case "Fn::Split" -> split(argument(input, 1), Pattern.quote(argument(input, 0).text()));
@@ -129,17 +159,14 @@ final class Intrinsics {
 
   private Node reference(String name, Node at) {
     Node resource = template.get("Resources").get(name);
-    Optional<String> given = parameters.get(name);
     if (name.equals("AWS::NoValue")) {
       return new Node.Absent(at.place());
-    } else if (name.startsWith("AWS::") && given.isPresent()) {
-      return result(at, given.get());
     } else if (template.get("Parameters").has(name)) {
       return parameter(name, at);
     } else if (Template.isTable(resource)) {
       return evaluate(resource.get("Properties").get("TableName")).or(name);
     } else if (resource.isPresent() || name.matches("AWS::\\w+|\\w+\\..+")) {
-      throw at.error("'" + name + "' has a value only in a deployed stack");
+      return deployed(name, at);
     }
     throw at.error("the template has no parameter '" + name + "'");
   }
@@ -169,7 +196,7 @@ final class Intrinsics {
 
   private String defaultOf(String name, String type, Node at) {
     Node parameter = template.get("Parameters").get(name);
-    String remedy = "Set it with --seed-parameter " + name + "=VALUE";
+    String remedy = remedy(name);
     if (type.startsWith("AWS::SSM::Parameter::Value")) {
       throw at.error("the value of the parameter '" + name + "' is in Systems Manager. " + remedy);
     } else if (!parameter.has("Default")) {

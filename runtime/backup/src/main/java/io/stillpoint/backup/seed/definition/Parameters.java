@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /**
  * The values that a deployment would give to the templates of one seed. See the CloudFormation
@@ -28,6 +29,15 @@ public final class Parameters {
     values.put("AWS::StackName", "local");
     values.put("AWS::Partition", "aws");
     values.put("AWS::URLSuffix", "amazonaws.com");
+    UnaryOperator<String> value = name -> given.getOrDefault(name, values.get(name));
+    values.put(
+        "AWS::StackId",
+        "arn:%s:cloudformation:%s:%s:stack/%s/00000000-0000-0000-0000-000000000000"
+            .formatted(
+                value.apply("AWS::Partition"),
+                value.apply(REGION),
+                value.apply("AWS::AccountId"),
+                value.apply("AWS::StackName")));
     undeclared = new TreeSet<>(given.keySet());
     undeclared.removeAll(values.keySet());
     values.putAll(given);
@@ -45,7 +55,7 @@ public final class Parameters {
     undeclared.removeAll(names);
   }
 
-  /** Returns the given names that no template has declared so far. */
+  /** Returns the given names that no template has declared or used so far. */
   public List<String> undeclared() {
     return List.copyOf(undeclared);
   }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Finds the tables of a CloudFormation or SAM template, and ignores its other resources. */
+/** Finds the tables of a CloudFormation or SAM template, and names its stream events. */
 final class Template {
   private static final String TABLE = "AWS::DynamoDB::Table";
   private static final String GLOBAL_TABLE = "AWS::DynamoDB::GlobalTable";
@@ -50,9 +50,51 @@ final class Template {
                     "a nested stack's template is read separately, if it is in the seed");
               } else if (isTable(resource) && isEnabled(id, resource)) {
                 tables.add(new TableProperties(notes).read(id, properties(id, resource)));
+              } else {
+                skipStreamEvents(id, resource);
               }
             });
     return tables;
+  }
+
+  /**
+   * Names whatever would pass a stream's records to a function. A mapping's source is often
+   * imported from another stack, so its StartingPosition is what tells a stream from a queue.
+   */
+  private void skipStreamEvents(String id, Node resource) {
+    if (hasType(resource, "AWS::Serverless::Function")
+        && find(resource, "Properties", "Events") instanceof Node.Mapping events) {
+      events
+          .members()
+          .forEach(
+              (name, event) -> {
+                if (find(event, "Type").is("DynamoDB")) {
+                  skipStreamEvent("'" + name + "' of '" + id + "'", event);
+                }
+              });
+    } else if ((hasType(resource, "AWS::Lambda::EventSourceMapping")
+            && find(resource, "Properties").has("StartingPosition"))
+        || find(resource, "Properties", "SourceParameters").has("DynamoDBStreamParameters")) {
+      skipStreamEvent("'" + id + "'", resource);
+    }
+  }
+
+  private void skipStreamEvent(String name, Node event) {
+    notes.accept(
+        event
+            .place()
+            .skipped(
+                "the stream event " + name,
+                "a seed calls no functions. Create a trigger for the table instead"));
+  }
+
+  /** Follows a path. Never throws, because other resources need not be valid. */
+  private static Node find(Node root, String... path) {
+    Node node = root;
+    for (String name : path) {
+      node = node.has(name) ? node.get(name) : new Node.Absent(root.place());
+    }
+    return node;
   }
 
   private boolean isEnabled(String id, Node resource) {
