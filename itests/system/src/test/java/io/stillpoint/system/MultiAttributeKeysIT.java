@@ -27,8 +27,6 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
-import software.amazon.awssdk.services.dynamodb.model.ExecuteStatementRequest;
-import software.amazon.awssdk.services.dynamodb.model.ExecuteStatementResponse;
 import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndexUpdate;
 import software.amazon.awssdk.services.dynamodb.model.IndexStatus;
 import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
@@ -139,32 +137,13 @@ class MultiAttributeKeysIT {
     assertRejected(message, () -> query(condition, true));
   }
 
-  @ParameterizedTest
-  @Tag("DDB-7")
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "q = 'yz' ORDER BY a DESC, b DESC | 6543210",
-        "q = 'yz' AND a = 'm' AND b >= 9 ORDER BY b DESC | 432",
-        "q = 'yz' AND a IN ['n', 'm'] AND b < 9 | 16",
-        "q = 'yz' AND a > 'l' AND b = 0 | 56",
-        "q = 'yz' AND c IN ['a', 'z'] | 1456",
-        "q = 'yz' AND (a = 'm' OR a = 'm' AND b = 9) | 1234",
-        "q IN ['z', 'yz'] AND a = 'm' AND b = 9 ORDER BY q, c | 23",
-        "q > 'y' AND b = 99 | 0"
-      })
-  void selectsWithPartiql(String clauses, String expected) {
-    assertEquals(expected, select("p = 'x' AND " + clauses));
-  }
-
   @Test
   @Tag("DDB-7")
-  void ordersOnlyAsIndexAllows() {
-    String two = "p IN ['x', 'xy'] AND q IN ['yz', 'z'] AND a = 'm' AND b = 9 ORDER BY ";
-    assertEquals("other partition23", select(two + "q DESC, p, c"));
-    assertRejected("Must have hash key", () -> select(two + "p, c"));
-    for (String order : List.of("b", "b, a", "a, c", "a, b DESC")) {
-      assertRejected("Cannot order by", () -> select("p = 'x' AND q = 'yz' ORDER BY " + order));
+  void rejectsPartiql() {
+    for (String where : List.of("", " WHERE p = 'x' AND q = 'yz'")) {
+      String statement = "SELECT pk FROM \"" + table.name() + "\".multi" + where;
+      assertRejected(
+          "has a multi-attribute key", () -> client.executeStatement(r -> r.statement(statement)));
     }
   }
 
@@ -193,21 +172,6 @@ class MultiAttributeKeysIT {
     return client.queryPaginator(request).items().stream()
         .map(item -> item.get("pk").s())
         .collect(Collectors.joining());
-  }
-
-  private String select(String clauses) {
-    ExecuteStatementRequest.Builder request =
-        ExecuteStatementRequest.builder()
-            .statement("SELECT pk FROM \"" + table.name() + "\".multi WHERE " + clauses)
-            .limit(3);
-    StringBuilder keys = new StringBuilder();
-    ExecuteStatementResponse page;
-    do {
-      page = client.executeStatement(request.build());
-      page.items().forEach(item -> keys.append(item.get("pk").s()));
-      request.nextToken(page.nextToken());
-    } while (page.nextToken() != null);
-    return keys.toString();
   }
 
   private static void assertRejected(String expected, Executable request) {

@@ -64,6 +64,11 @@ public record WhereClause(
     return constrained == parts.size();
   }
 
+  /** Returns whether the clause, or a part of its outermost AND, is a partition key condition. */
+  public boolean namesPartitionOutsideOr() {
+    return firstOperatorOn(key.hash(), conjuncts(root)) != null;
+  }
+
   private @Nullable Operator firstOperatorOn(KeyAttribute attribute, List<Syntax> parts) {
     for (Syntax part : parts) {
       List<RangeCondition> conditions = conditionsOn(attribute, part);

@@ -41,6 +41,9 @@ final class PagedSelect implements StatementPlan {
   private final @Nullable Condition filter;
   private final @Nullable Projection projection;
 
+  /** Only if the partition key is outside any OR, as reported of DynamoDB. */
+  private final boolean requiresProjectedFilter;
+
   /** Plans a statement. Throws a ValidationException if it does not fit the table. */
   PagedSelect(BoundStatement statement, TableDefinition table) {
     this.statement = statement;
@@ -51,6 +54,7 @@ final class PagedSelect implements StatementPlan {
     QueryPlanner planner = new QueryPlanner(where, select.orderBy());
     queries = planner.queries();
     descending = planner.readsBackward();
+    requiresProjectedFilter = where.namesPartitionOutsideOr();
     filter = !queries.isEmpty() && where.isKeyConditionOnly() ? null : condition;
   }
 
@@ -140,6 +144,7 @@ final class PagedSelect implements StatementPlan {
               statement.request().consistentRead(),
               null,
               filter,
+              requiresProjectedFilter,
               projection,
               limit,
               requireNonNull(next).startKey());

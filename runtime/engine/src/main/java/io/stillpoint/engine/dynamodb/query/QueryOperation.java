@@ -41,6 +41,7 @@ public record QueryOperation(DataPlane engine) implements Operation {
             request.consistentRead(),
             request.select(),
             filter,
+            /* requiresProjectedFilter= */ true,
             projection,
             request.limit(),
             request.exclusiveStartKey());

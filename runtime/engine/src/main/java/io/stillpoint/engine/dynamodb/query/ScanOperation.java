@@ -36,6 +36,7 @@ public record ScanOperation(DataPlane engine) implements Operation {
             request.consistentRead(),
             request.select(),
             filter,
+            /* requiresProjectedFilter= */ false,
             projection,
             request.limit(),
             request.exclusiveStartKey());

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param indexName null to read the table itself
  * @param select null for DynamoDB's default
  * @param filter null to return every evaluated item
+ * @param requiresProjectedFilter whether a query of an index rejects a filter on attributes that
+ *     the index does not project. A scan never does
  * @param projection null for all attributes
  * @param limit maximum number of items to evaluate, at least 1
  * @param startKey the key after which the page starts; null for the first page
@@ -26,6 +28,7 @@ public record PageSpec(
     boolean consistent,
     @Nullable Select select,
     @Nullable Condition filter,
+    boolean requiresProjectedFilter,
     @Nullable Projection projection,
     int limit,
     @Nullable Map<String, AttributeValue> startKey) {

@@ -73,7 +73,9 @@ public final class RangeReader {
           PageReader reader =
               new PageReader(
                   source, spec, storage, offloader, evaluator, limiter, context.deadline());
-          requireProjectedFilter(source, spec.filter());
+          if (spec.requiresProjectedFilter()) {
+            requireProjectedFilter(source, spec.filter());
+          }
           meter.admitPage(table, source.index(), condition.partition());
           return reader.read(range, context.memory()).thenApply(page -> charge(table, page, spec));
         });
@@ -184,10 +186,7 @@ public final class RangeReader {
     return condition.toSortRange(source.isIndex() ? SortKeyLayout.INDEX : SortKeyLayout.TABLE);
   }
 
-  /**
-   * Rejects a filter on attributes that the index does not project. DynamoDB does this for queries
-   * but not for scans.
-   */
+  /** Rejects a filter on attributes that the index does not project. */
   private static void requireProjectedFilter(ReadSource source, @Nullable Condition filter) {
     List<String> missing =
         filter == null ? List.of() : source.unprojected(filter.attributes().mentioned());
