@@ -64,19 +64,49 @@ class TableDescriptionTest extends BackupFixture {
   }
 
   @Test
-  void restoresWithTheWarmThroughputOfAnOverride() {
+  void rejectsWarmThroughputOfIndexInRestoreAndImport() {
+    String indexes =
+        "[{'IndexName':'byG','KeySchema':[{'AttributeName':'g','KeyType':'HASH'}],"
+            + "'Projection':{'ProjectionType':'KEYS_ONLY'},'WarmThroughput':{'ReadUnitsPerSecond':20000}}]";
+    String target = ",'TargetTableName':'Copy','GlobalSecondaryIndexOverride':" + indexes + "}";
+    Map.of(
+            "RestoreTableFromBackup",
+            "{'BackupArn':'" + backUpNewTable() + "'" + target,
+            "RestoreTableToPointInTime",
+            "{'SourceTableName':'Music','UseLatestRestorableTime':true" + target,
+            "ImportTable",
+            "{'InputFormat':'ION','S3BucketSource':{'S3Bucket':'bucket'},'TableCreationParameters':{'TableName':'Copy',"
+                + BackupServer.SCHEMA.replace(
+                    "'Projection'", "'WarmThroughput':{'ReadUnitsPerSecond':20000},'Projection'")
+                + "}}")
+        .forEach(
+            (operation, request) ->
+                assertContains(
+                    "WarmThroughput is not supported on Global Secondary Indexes via " + operation,
+                    server.client.fails(operation, request)));
+  }
+
+  @Test
+  void namesTheCapacityThatProvisionedRestoreLacks() {
+    String request =
+        "{'BackupArn':'%s','TargetTableName':'Copy','BillingModeOverride':'PROVISIONED'"
+            .formatted(backUpNewTable());
+    assertContains(
+        "must both be specified when BillingMode is PROVISIONED",
+        server.client.fails("RestoreTableFromBackup", request + "}"));
+    assertContains(
+        "ProvisionedThroughput is not specified for index: byG",
+        server.client.fails(
+            "RestoreTableFromBackup",
+            request
+                + ",'ProvisionedThroughputOverride':{'ReadCapacityUnits':1,'WriteCapacityUnits':1}}"));
+  }
+
+  /** Returns the ARN of a backup of an on-demand table with an index. */
+  private String backUpNewTable() {
     create(BackupServer.SCHEMA);
     server.expect(server.backups.create(TestEngine.ACCOUNT, "Music", "nightly", 0), "COMPLETED");
-    String backup = values("BackupArn", server.client.ok("ListBackups", "{}")).get(0);
-    assertContains(
-        "'ReadUnitsPerSecond':20000",
-        server.client.ok(
-            "RestoreTableFromBackup",
-            "{'BackupArn':'"
-                + backup
-                + "','TargetTableName':'Copy','GlobalSecondaryIndexOverride':[{'IndexName':'byG',"
-                + "'KeySchema':[{'AttributeName':'g','KeyType':'HASH'}],'Projection':{'ProjectionType':'KEYS_ONLY'},"
-                + "'WarmThroughput':{'ReadUnitsPerSecond':20000}}]}"));
+    return values("BackupArn", server.client.ok("ListBackups", "{}")).get(0);
   }
 
   @Test

@@ -82,8 +82,7 @@ final class SourceSettings {
   private static TableDefinition define(
       TableApi tables, Map<String, Json> members, String account, String name, Instant now) {
     // A restore does the same with a backup's description, so its request class does the work.
-    RestoreTarget target =
-        RestoreTarget.from(new Json.Obj(Map.of("TargetTableName", new Json.Str(name))));
+    RestoreTarget target = RestoreTarget.named(name);
     CreateTable request = target.toCreateTable(TableSchema.ofDefinition(new Json.Obj(members)));
     return tables.define(account, request, now);
   }

@@ -166,7 +166,7 @@ public final class BackupAdmin implements Backups {
   }
 
   public static RestoreTarget target(String table) {
-    return RestoreTarget.from(new Json.Obj(Map.of("TargetTableName", new Json.Str(table))));
+    return RestoreTarget.named(table);
   }
 
   @Override

@@ -230,7 +230,7 @@ public final class BackupOperations {
   }
 
   private Call restoreTable(Caller caller, Json.Obj json) {
-    RestoreTarget target = RestoreTarget.from(json);
+    RestoreTarget target = RestoreTarget.from(json, "RestoreTableFromBackup");
     ResourceArn arn = ResourceArn.from(json, "Backup");
     return Call.control(
         restoring(Access.resource("RestoreTableFromBackup", arn), target),

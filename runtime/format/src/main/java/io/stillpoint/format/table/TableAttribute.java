@@ -34,8 +34,7 @@ public enum TableAttribute {
   POINT_IN_TIME_RECOVERY(TableAttribute::copyRecovery, SKIP, DEFER, SKIP, DEFER, DEFER),
   /** Deferred, so that a failed load can delete its table. */
   DELETION_PROTECTION(TableAttribute::copyProtection, SKIP, DEFER, DEFER, DEFER, DEFER),
-  /** A restore has only what its overrides ask for. */
-  WARM_THROUGHPUT(TableAttribute::copyWarmThroughput, DERIVE, DEFER, COPY, COPY, COPY),
+  WARM_THROUGHPUT(TableAttribute::copyWarmThroughput, SKIP, DEFER, COPY, COPY, COPY),
   /** Needs a space in the new table. Disaster recovery turns it into {@link #PAUSED_TTL}. */
   TIME_TO_LIVE("ttl", SKIP, SKIP, SKIP, DERIVE, DERIVE),
 

@@ -54,6 +54,9 @@ public record ImportTable(
               + format.type()
               + ".");
     }
+    IndexParameters.rejectWarmThroughput(
+        input.requiredStruct("TableCreationParameters").structList("GlobalSecondaryIndexes"),
+        "ImportTable");
     Parameters.checkNames("HeaderList", format.header(), COLUMN);
     return new ImportTable(
         requireNonNull(table),

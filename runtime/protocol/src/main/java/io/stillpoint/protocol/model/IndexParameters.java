@@ -140,6 +140,14 @@ final class IndexParameters {
     Parameters.checkNames("NonKeyAttributes", index.projection().nonKeyAttributes(), NON_KEY_NAME);
   }
 
+  /** DynamoDB rejects this member in restores and imports, although its API Reference lists it. */
+  static void rejectWarmThroughput(List<Input> globalIndexes, String operation) {
+    if (globalIndexes.stream().anyMatch(index -> index.has("WarmThroughput"))) {
+      throw ServiceException.invalidParameter(
+          "WarmThroughput is not supported on Global Secondary Indexes via " + operation);
+    }
+  }
+
   /** Decodes an index whose key schema the caller has already validated. */
   static NewIndex index(Input input, IndexDefinition.Kind kind, KeySchema key) {
     Throughput throughput =

@@ -27,7 +27,7 @@ public record RestoreTableToPointInTime(
   public static RestoreTableToPointInTime from(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
     Instant time = BackupShapes.time(input, "RestoreDateTime");
-    RestoreTarget target = RestoreTarget.from(request);
+    RestoreTarget target = RestoreTarget.from(request, "RestoreTableToPointInTime");
     boolean byArn = input.has("SourceTableArn");
     if (byArn == input.has("SourceTableName")) {
       throw ServiceException.validation(

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The TargetTableName and the overrides of either restore operation.
@@ -38,8 +39,20 @@ public record RestoreTarget(TableRef table, Map<String, Json> overrides) {
               "SSESpecificationOverride",
               TableShapes.ENCRYPTION));
 
-  /** Validates and decodes these members of a request body, and ignores the others. */
-  public static RestoreTarget from(Json.Obj request) {
+  /** Validates a name, and returns a target without overrides. */
+  public static RestoreTarget named(String table) {
+    return decode(new Json.Obj(Map.of("TargetTableName", new Json.Str(table))));
+  }
+
+  /** Validates and decodes these members of an operation's request, and ignores the others. */
+  public static RestoreTarget from(Json.Obj request, String operation) {
+    RestoreTarget target = decode(request);
+    IndexParameters.rejectWarmThroughput(
+        new Input(request).structList("GlobalSecondaryIndexOverride"), operation);
+    return target;
+  }
+
+  private static RestoreTarget decode(Json.Obj request) {
 
     List<Shape.Member> members =
         new ArrayList<>(List.of(string("BackupArn"), Shapes.name("TargetTableName")));
@@ -65,11 +78,16 @@ public record RestoreTarget(TableRef table, Map<String, Json> overrides) {
   public CreateTable toCreateTable(Json.Obj source) {
     Map<String, Json> members = new HashMap<>(source.members());
     members.put("TableName", new Json.Str(table.name()));
-    boolean onDemand =
-        new Json.Str(TableDefinition.PAY_PER_REQUEST)
-            .equals(overrides.getOrDefault("BillingMode", source.get("BillingMode")));
-    String obsolete = onDemand ? "ProvisionedThroughput" : "OnDemandThroughput";
-    members.remove(obsolete);
+    Set<String> obsolete = new HashSet<>();
+    // The source's mode counts too: an on-demand table reports zeros, which are no capacity.
+    if (isOnDemand(source.get("BillingMode"))) {
+      obsolete.add("ProvisionedThroughput");
+    }
+    obsolete.add(
+        isOnDemand(overrides.getOrDefault("BillingMode", source.get("BillingMode")))
+            ? "ProvisionedThroughput"
+            : "OnDemandThroughput");
+    members.keySet().removeAll(obsolete);
     members.put(
         "GlobalSecondaryIndexes",
         new Json.Arr(
@@ -110,9 +128,13 @@ public record RestoreTarget(TableRef table, Map<String, Json> overrides) {
     };
   }
 
-  private static Json without(Json.Obj object, String name) {
+  private static boolean isOnDemand(@Nullable Json billingMode) {
+    return new Json.Str(TableDefinition.PAY_PER_REQUEST).equals(billingMode);
+  }
+
+  private static Json without(Json.Obj object, Set<String> names) {
     Map<String, Json> members = new HashMap<>(object.members());
-    members.remove(name);
+    members.keySet().removeAll(names);
     return new Json.Obj(members);
   }
 }

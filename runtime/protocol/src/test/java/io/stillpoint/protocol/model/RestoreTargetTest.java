@@ -31,12 +31,12 @@ class RestoreTargetTest {
             KEY
                 + ",'AttributeDefinitions':[{'AttributeName':'a','AttributeType':'S'}],'BillingMode':'PAY_PER_REQUEST','GlobalSecondaryIndexes':"
                 + INDEXES);
-    CreateTable restored =
-        RestoreTarget.from(object("'TargetTableName':'abc'")).toCreateTable(stored);
+    CreateTable restored = RestoreTarget.named("abc").toCreateTable(stored);
     assertEquals(List.of("x", "x", ""), restored.indexes().get(0).projection().nonKeyAttributes());
     RestoreTarget overriding =
         RestoreTarget.from(
-            object("'TargetTableName':'abc','GlobalSecondaryIndexOverride':" + INDEXES));
+            object("'TargetTableName':'abc','GlobalSecondaryIndexOverride':" + INDEXES),
+            "RestoreTableFromBackup");
     assertThrows(ServiceException.class, () -> overriding.toCreateTable(stored));
   }
 }
