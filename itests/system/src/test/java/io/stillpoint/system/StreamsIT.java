@@ -5,7 +5,6 @@ import static io.stillpoint.system.TestTable.n;
 import static io.stillpoint.system.TestTable.s;
 import static io.stillpoint.system.TestTable.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -73,7 +72,8 @@ class StreamsIT {
             records.get(1).dynamodb().newImage());
         assertNull(records.get(2).userIdentity());
         assertEquals(StreamStatus.DISABLED, consumer.describe().streamStatus());
-        assertNotNull(
+        assertEquals(
+            records.get(2).dynamodb().sequenceNumber(),
             consumer.describe().shards().get(0).sequenceNumberRange().endingSequenceNumber());
         arns.add(consumer.arn);
         assertEquals(arns, listOneByOne(consumer.streams, table.name()));

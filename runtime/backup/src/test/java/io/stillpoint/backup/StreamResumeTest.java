@@ -4,9 +4,15 @@ import static io.stillpoint.backup.BackupServer.TABLE;
 import static io.stillpoint.backup.BackupServer.assertContains;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.engine.backend.settings.EngineSettings;
+import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.protocol.model.CreateTable;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -14,10 +20,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests consumers that resume after a rollback of the database, or after an idle day. */
@@ -112,6 +120,51 @@ class StreamResumeTest extends BackupFixture {
 
     numbers.forEach(number -> assertTrue(number.matches("[1-9][0-9]{37}"), number));
     assertEquals(numbers.stream().sorted().distinct().toList(), numbers);
+  }
+
+  /** Some of the ten shards stay empty. */
+  @ParameterizedTest
+  @CsvSource({"0,false", "1,false", "8,false", "8,true"})
+  void endsEachClosedShardAtItsLastRecord(int items, boolean deleted) {
+    SettingsSource settings = new SettingsSource(EngineSettings.of(Map.of("streamShards", "10")));
+    String request =
+        "{'TableName':'Wide','StreamSpecification':{'StreamEnabled':true,'StreamViewType':'KEYS_ONLY'},%s}"
+            .formatted(BackupServer.SCHEMA)
+            .replace('\'', '"');
+    server
+        .engine
+        .deployment
+        .create(TableOperations.class, settings)
+        .createTable(CreateTable.from(TestEngine.parse(request)), TestEngine.context());
+    server.engine.awaitStatus("Wide", "ACTIVE");
+    arn = TestEngine.text(server.engine.describe("Wide"), "LatestStreamArn");
+    List<String> shards = values("ShardId", describe());
+    shard = shards.get(0);
+    for (int i = 0; i < 2 * items; i++) {
+      server.put("Wide", i % items, "v" + i);
+      // Gives the record a chunk of its own.
+      iterator("'LATEST'");
+    }
+    if (deleted) {
+      server.client.ok("DeleteTable", "{'TableName':'Wide'}");
+      server.awaitAbsent("Wide");
+    } else {
+      server.client.ok(
+          "UpdateTable", "{'TableName':'Wide','StreamSpecification':{'StreamEnabled':false}}");
+      server.engine.awaitStatus("Wide", "ACTIVE");
+    }
+    List<String> endings = values("EndingSequenceNumber", describe());
+    for (int i = 0; i < shards.size(); i++) {
+      shard = shards.get(i);
+      String ending = endings.get(i);
+      assertFalse(ending.startsWith("9"), ending);
+      List<String> all = read(iterator("'TRIM_HORIZON'"));
+      assertEquals(
+          all.subList(Math.max(0, all.size() - 1), all.size()),
+          read(iterator("'AT_SEQUENCE_NUMBER','SequenceNumber':'" + ending + "'")));
+      assertTrue(all.isEmpty() || all.contains(ending), ending);
+      assertEquals(List.of(), read(iterator(after(ending))));
+    }
   }
 
   private void copyDatabase(String from, String to) throws IOException {

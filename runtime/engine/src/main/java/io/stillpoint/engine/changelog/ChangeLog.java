@@ -93,20 +93,32 @@ public record ChangeLog(
 
   /** Like {@link #chunks(long, long)}, with a limit that only the last chunk exceeds. */
   public List<Chunk> chunks(long from, long to, Fetch fetch, long maxBytes) {
-    EntryKey first = locate(Chunk.key(from));
+    return chunks(from, to, fetch, maxBytes, /* backward= */ false);
+  }
+
+  /** Like {@link #chunks(long, long)}, but begins with the newest chunk. */
+  public List<Chunk> chunksBackward(long from, long to) {
+    return chunks(from, to, Fetch.VALUES, BYTES_PER_READ, /* backward= */ true);
+  }
+
+  private List<Chunk> chunks(long from, long to, Fetch fetch, long maxBytes, boolean backward) {
+    long first = backward ? to - 1 : from;
     KeyRange range =
         new KeyRange.OfPartition(
-            first.partition(), new SortRange(first.sort(), Chunk.key(to).sort()), false);
+            locate(Chunk.key(first)).partition(),
+            new SortRange(Chunk.key(from).sort(), Chunk.key(to).sort()),
+            backward);
     List<Chunk> chunks = new ArrayList<>();
     long bytes = 0;
     for (Entry entry :
         range(Spaces.STREAM, range, Chunk.CHUNKS_PER_PARTITION, maxBytes, fetch).entries()) {
-      if (bytes < maxBytes && entry.key().equals(locate(Chunk.key(from + chunks.size())))) {
+      long number = backward ? first - chunks.size() : first + chunks.size();
+      if (bytes < maxBytes && entry.key().equals(locate(Chunk.key(number)))) {
         if (fetch == Fetch.HEADERS && !Chunk.hasKnownFormat(entry.value())) {
           // Only the whole value tells damage from a later format.
-          return chunks(from, to, Fetch.VALUES, maxBytes);
+          return chunks(from, to, Fetch.VALUES, maxBytes, backward);
         }
-        Chunk chunk = Chunk.decode(from + chunks.size(), entry.value());
+        Chunk chunk = Chunk.decode(number, entry.value());
         chunks.add(chunk);
         bytes += fetch == Fetch.VALUES ? chunk.plainLength() : 0;
       }
@@ -116,7 +128,7 @@ public record ChangeLog(
           "The change log of table '"
               + table.definition().name()
               + "' no longer has chunk "
-              + from
+              + first
               + ". Send the request again.");
     }
     return chunks;

@@ -57,8 +57,7 @@ public record Shard(StreamDefinition stream, int number) {
 
   /** Returns the SequenceNumber of one of this shard's records. */
   public String sequenceNumber(LogRecord record) {
-    long tick = Math.max(FIRST_TICK, Math.min(LAST_TICK, record.time() / MICROS_PER_TICK));
-    return format(tick, record.position(), record.nonce());
+    return format(record.time() / MICROS_PER_TICK, record.position(), record.nonce());
   }
 
   /** Returns a SequenceNumber that is not above that of any record in a span. */
@@ -66,13 +65,16 @@ public record Shard(StreamDefinition stream, int number) {
     return format(FIRST_TICK, Chunk.firstPosition(span.start()), Chunk.NO_NONCE);
   }
 
-  /** Returns a SequenceNumber that is above that of every record in a closed span. */
-  public String endingNumber(LogHead.Span span) {
-    return format(LAST_TICK, Chunk.firstPosition(span.end()), Chunk.NO_NONCE);
+  /** Returns a SequenceNumber above those of a closed span, whose records end by a log time. */
+  String numberAfter(LogHead.Span span, long time) {
+    return format(time / MICROS_PER_TICK, Chunk.firstPosition(span.end()), Chunk.NO_NONCE);
   }
 
   private String format(long tick, long position, int nonce) {
-    return tick + padded(position, 15) + padded(nonce, 7) + suffix();
+    return Math.max(FIRST_TICK, Math.min(LAST_TICK, tick))
+        + padded(position, 15)
+        + padded(nonce, 7)
+        + suffix();
   }
 
   private String suffix() {

@@ -27,7 +27,9 @@ import io.stillpoint.protocol.model.StreamRef;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +55,9 @@ public final class StreamReader {
   /** A page with so many records is returned without a further round trip. */
   private static final int ENOUGH_RECORDS = 100;
 
+  /** Bounds the search for the last records of a closed stream, which an idle shard prolongs. */
+  private static final int MAX_BACKWARD_READS = 4;
+
   private final ChangeLog log;
   private final Sequencer sequencer;
   private final StreamRef ref;
@@ -69,6 +74,13 @@ public final class StreamReader {
    * @param next null at the end of a closed shard
    */
   public record Records(Shard shard, List<LogRecord> records, @Nullable ShardIterator next) {}
+
+  /**
+   * What DescribeStream reports of the log.
+   *
+   * @param endingNumbers by the number of the shard; empty unless the span is closed
+   */
+  public record Extent(LogHead.Span span, Map<Integer, String> endingNumbers) {}
 
   /** Opens a stream. */
   public StreamReader(ChangeLog log, Sequencer sequencer, StreamRef ref) {
@@ -128,6 +140,44 @@ public final class StreamReader {
   public LogHead.Span span() {
     LogHead.Span span = head.span(stream);
     return new LogHead.Span(Math.min(span.end(), Math.max(span.start(), head.first())), span.end());
+  }
+
+  public Extent extent() {
+    return new Extent(span(), span().isClosed() ? endingNumbers() : Map.of());
+  }
+
+  /**
+   * Returns the SequenceNumber of each shard's last record. A shard without a record near the end
+   * of the stream gets a number that follows all records.
+   */
+  private Map<Integer, String> endingNumbers() {
+    Map<Integer, String> numbers = new HashMap<>();
+    List<Shard> missing = new ArrayList<>(Shard.allOf(stream));
+    long time = WriteTimes.of(requireNonNull(stream.disabledAt()));
+    long end = endChunk();
+    try {
+      for (int reads = 0;
+          reads < MAX_BACKWARD_READS && end > span().start() && !missing.isEmpty();
+          reads++) {
+        for (Chunk chunk : log.chunksBackward(span().start(), end)) {
+          for (LogRecord record : chunk.records()) {
+            time = Math.max(time, record.time());
+            missing.stream()
+                .filter(shard -> shard.contains(record.change()))
+                .forEach(shard -> numbers.put(shard.number(), shard.sequenceNumber(record)));
+          }
+          missing.removeIf(shard -> numbers.containsKey(shard.number()));
+          end = chunk.number();
+        }
+      }
+    } catch (DamagedEntryException e) {
+      // Consumers need the description to read the records before the damage.
+      LOG.debug("Describing {} without its last records: {}", ref.arn(), e.getMessage());
+    }
+    for (Shard shard : missing) {
+      numbers.put(shard.number(), shard.numberAfter(span(), time));
+    }
+    return numbers;
   }
 
   private long endChunk() {

@@ -137,12 +137,12 @@ public record StreamOperations(
           // The instance may not have applied a pending update, and then has no log to read.
           boolean addedByPendingUpdate = beforeUpdate.isEmpty() && table.isPending();
           boolean readable = table.status() != TableStatus.CREATING && !addedByPendingUpdate;
-          LogHead.Span span = readable ? read(ref, context, StreamReader::span) : null;
+          StreamReader.Extent extent = readable ? read(ref, context, StreamReader::extent) : null;
           StreamStatus status =
-              span == null || beforeUpdate.isEmpty()
+              extent == null || beforeUpdate.isEmpty()
                   ? StreamStatus.ENABLING
-                  : statusAfterEnabling(table, stream, beforeUpdate.get(), span);
-          return StreamResponses.description(request, table.definition(), stream, span, status);
+                  : statusAfterEnabling(table, stream, beforeUpdate.get(), extent.span());
+          return StreamResponses.description(request, table.definition(), stream, extent, status);
         });
   }
 

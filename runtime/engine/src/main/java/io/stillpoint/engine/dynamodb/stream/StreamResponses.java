@@ -3,7 +3,6 @@ package io.stillpoint.engine.dynamodb.stream;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.changelog.stream.RecordJson;
 import io.stillpoint.engine.changelog.stream.Shard;
 import io.stillpoint.engine.changelog.stream.StreamReader;
@@ -42,12 +41,14 @@ final class StreamResponses {
         .member("TableName", ref.table().name());
   }
 
-  /** Writes the response of DescribeStream. The span is null until the instance has the stream. */
+  /**
+   * Writes the response of DescribeStream. The extent is null until the instance has the stream.
+   */
   static Bytes description(
       DescribeStream request,
       TableDefinition table,
       StreamDefinition stream,
-      LogHead.@Nullable Span span,
+      StreamReader.@Nullable Extent extent,
       StreamStatus status) {
     JsonWriter out = new JsonWriter().object().name("StreamDescription").object();
     identity(out, request.stream())
@@ -61,7 +62,7 @@ final class StreamResponses {
     }
     out.endArray();
     List<Shard> shards =
-        span == null || request.childrenOnly()
+        extent == null || request.childrenOnly()
             ? List.of()
             : Shard.allOf(stream).stream()
                 .filter(shard -> shard.id().compareTo(request.exclusiveStartShardId()) > 0)
@@ -72,16 +73,14 @@ final class StreamResponses {
     out.name("Shards").array();
     shards.stream()
         .limit(request.limit())
-        .forEach(shard -> shard(out, shard, requireNonNull(span)));
+        .forEach(shard -> shard(out, shard, requireNonNull(extent)));
     return out.endArray().endObject().endObject().toBytes();
   }
 
-  private static void shard(JsonWriter out, Shard shard, LogHead.Span span) {
+  private static void shard(JsonWriter out, Shard shard, StreamReader.Extent extent) {
     out.object().member("ShardId", shard.id()).name("SequenceNumberRange").object();
-    out.member("StartingSequenceNumber", shard.startingNumber(span));
-    if (span.isClosed()) {
-      out.member("EndingSequenceNumber", shard.endingNumber(span));
-    }
+    out.member("StartingSequenceNumber", shard.startingNumber(extent.span()));
+    out.member("EndingSequenceNumber", extent.endingNumbers().get(shard.number()));
     out.endObject().endObject();
   }
 
