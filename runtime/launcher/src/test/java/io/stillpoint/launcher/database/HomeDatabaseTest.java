@@ -2,6 +2,7 @@ package io.stillpoint.launcher.database;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stillpoint.server.config.DatabaseSettings;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -36,6 +37,6 @@ class HomeDatabaseTest {
         io.stillpoint.mongodb.Settings.SCHEMA.describe().stream()
             .map(setting -> setting.key())
             .collect(Collectors.toSet()),
-        HomeDatabase.MONGODB_KEYS);
+        DatabaseSettings.MONGODB_KEYS);
   }
 }

@@ -1,6 +1,5 @@
-package io.stillpoint.launcher.database;
+package io.stillpoint.server.config;
 
-import io.stillpoint.launcher.error.LaunchException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -51,9 +50,9 @@ record DatabaseUrl(
     }
   }
 
-  static DatabaseUrl parse(String text) throws LaunchException {
+  static DatabaseUrl parse(String text, String passwordOption) {
     if (USER_AND_PASSWORD.matcher(text).find()) {
-      throw literalPassword();
+      throw literalPassword(passwordOption);
     }
     Matcher url = URL.matcher(text.strip());
     if (!url.matches()) {
@@ -71,10 +70,10 @@ record DatabaseUrl(
         user == null ? Optional.empty() : Optional.of(decode(user)),
         hosts,
         decode(url.group("database")),
-        query == null || query.isEmpty() ? Map.of() : parseQuery(query));
+        query == null || query.isEmpty() ? Map.of() : parseQuery(query, passwordOption));
   }
 
-  private static Host parseHost(String text) throws LaunchException {
+  private static Host parseHost(String text) {
     Matcher host = HOST.matcher(text);
     if (!host.matches()) {
       throw invalid(
@@ -91,9 +90,9 @@ record DatabaseUrl(
     return new Host(name, OptionalInt.of(port));
   }
 
-  private static Map<String, String> parseQuery(String query) throws LaunchException {
+  private static Map<String, String> parseQuery(String query, String passwordOption) {
     if (PASSWORD_PARAMETER.matcher(decode(query)).find()) {
-      throw literalPassword();
+      throw literalPassword(passwordOption);
     }
     Map<String, String> parameters = new LinkedHashMap<>();
     for (String parameter : query.split("&", -1)) {
@@ -108,7 +107,7 @@ record DatabaseUrl(
     return parameters;
   }
 
-  private static String decode(String text) throws LaunchException {
+  private static String decode(String text) {
     try {
       // A plus sign stands for a space only in forms.
       return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
@@ -117,18 +116,18 @@ record DatabaseUrl(
     }
   }
 
-  private static LaunchException literalPassword() {
-    return invalid("must not contain a password. Use --database-password file:PATH or env:NAME");
+  private static IllegalArgumentException literalPassword(String passwordOption) {
+    return invalid("must not contain a password. Use " + passwordOption + "file:PATH or env:NAME");
   }
 
-  static LaunchException setTwice(String key) {
+  static IllegalArgumentException setTwice(String key) {
     return invalid(
         "has a parameter for "
             + key
             + ", which is already set in another part of the URL. Remove one of the two");
   }
 
-  static LaunchException invalid(String problem) {
-    return LaunchException.usage("The URL of --database " + problem + ".");
+  static IllegalArgumentException invalid(String problem) {
+    return new IllegalArgumentException(problem);
   }
 }
