@@ -1,5 +1,6 @@
 package io.stillpoint.console;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,6 +20,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** Tests the argument parsing, help and error handling that all commands share. */
@@ -77,6 +80,39 @@ class CommandsTest {
   }
 
   @Test
+  void listsEachGroup() {
+    for (String name : shell.complete("")) {
+      if (name.contains(":")) {
+        shell.assertPrints("help " + name.split(":", 2)[0], "\n" + name + " ");
+      }
+    }
+    assertFalse(shell.run("help swap").contains("table:"));
+    assertFalse(shell.run("help server:").contains("server:complete"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          tabel:delte  | Did you mean table:delete?
+          table-list   | Did you mean table:list?
+          hlep         | Did you mean help?
+          key:delete   | 'help key' lists the commands of that group.
+          job:delete   | 'help job' lists the commands of that group.
+          table:select | 'help table' lists the commands of that group.
+          swap         | 'help swap' lists the commands of that group.
+          item:delete  | ""
+          user:list    | ""
+          stop         | ""
+          """)
+  void suggestsOnlyCommandsOfTheTypedGroup(String typed, String suggestion) {
+    assertEquals(
+        suggestion, shell.assertFails(typed).getMessage().lines().skip(1).findFirst().orElse(""));
+  }
+
+  @Test
   void listsEverydayCommandsFirstAndOnlyOnce() {
     List<String> sections = List.of(shell.run("help").split("\n\n", -1));
     assertTrue(sections.get(0).startsWith("EVERYDAY COMMANDS"), sections.get(0));
@@ -116,7 +152,7 @@ class CommandsTest {
       shell.assertPrints("help " + name, "Examples:\n " + name);
       CommandLine parser = new CommandLine(type).setCommandName(name);
       for (String example : parser.getCommandSpec().usageMessage().footer()) {
-        String[] words = example.strip().split(" ", -1);
+        String[] words = TestShell.words(example.strip());
         Shell.newParser(name, parser.getCommand())
             .parseArgs(Arrays.copyOfRange(words, 1, words.length));
       }

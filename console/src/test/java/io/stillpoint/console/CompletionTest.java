@@ -36,7 +36,8 @@ class CompletionTest {
     assertEquals(List.of("3"), shell.complete("snapshot:close "));
     assertEquals(List.of(), shell.complete("instance:copy local "), "files are not completed");
     assertEquals(
-        List.of("policy:explain", "poller:status", "poller:wake"), shell.complete("help p"));
+        List.of("partiql:run", "policy:explain", "poller:status", "poller:wake"),
+        shell.complete("help p"));
     assertEquals(List.of(), shell.complete("no:such "));
   }
 

@@ -36,6 +36,7 @@ class GrantsTest {
   @ValueSource(
       strings = {
         "instance:add mine --backend postgres host=evil.example",
+        "instance:add mine postgres://evil.example/tables",
         "instance:change main host=evil.example",
         "instance:change main --unset host",
         "instance:test mine --backend postgres host=evil.example",

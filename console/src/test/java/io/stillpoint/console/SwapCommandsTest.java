@@ -121,6 +121,32 @@ class SwapCommandsTest {
         shown);
   }
 
+  /** Returns a shell whose swap reaches a state on "local", and ends once it is finished. */
+  private TestShell settlingIn(State state) {
+    TestShell.Answer finish =
+        arguments -> {
+          requests.add("finish " + arguments[1] + " " + arguments[2]);
+          return List.of();
+        };
+    TestShell.Answer await =
+        arguments -> swap(requests.isEmpty() ? state : State.ENDED, null, Progress.NONE);
+    return shell(Map.of("begin", List.of(MOVING), "await", await, "finish", finish));
+  }
+
+  @Test
+  void startsWaitsAndFinishes() {
+    settlingIn(State.CUT_OVER).assertPrints("swap:start Music --to local --finish", "local ended");
+    assertEquals(List.of("finish [Music] false"), requests);
+  }
+
+  @Test
+  void keepsOldCopyIfSwapWasAbortedOrReversedOrShellHasClosed() {
+    settlingIn(State.ENDED).assertFails("swap:start Music --to pg --finish");
+    settlingIn(State.CUT_OVER).assertFails("swap:start Music --to pg --finish");
+    settlingIn(State.MOVING).assertFails("swap:start Music --to local --finish");
+    assertEquals(List.of(), requests);
+  }
+
   @Test
   void suggestsOnlyRecoveryForLostTable() {
     String status =

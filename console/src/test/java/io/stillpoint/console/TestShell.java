@@ -161,8 +161,15 @@ public final class TestShell {
     Object to(Object[] arguments);
   }
 
+  /** Splits a line at the spaces outside double quotes. */
+  static String[] words(String line) {
+    return Stream.of(line.split(" (?=[^\"]*+(?:\"[^\"]*+\"[^\"]*+)*+$)", -1))
+        .map(word -> word.replaceFirst("(?s)^\"(.*)\"$", "$1"))
+        .toArray(String[]::new);
+  }
+
   public String run(String line) {
-    String[] words = line.split(" ", -1);
+    String[] words = words(line);
     return shell.execute(words[0], Arrays.copyOfRange(words, 1, words.length));
   }
 

@@ -7,13 +7,12 @@ import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.console.command.TableKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -34,7 +33,6 @@ import picocli.CommandLine.Parameters;
       "  table:import Music /tmp/export --definition /tmp/music-table.json"
     })
 public final class TableImport extends JobCommand {
-  private static final String ATTRIBUTE = "[^\"\\\\,]+:[SNB]";
   private static final int MAX_DEFINITION_BYTES = 1 << 20;
 
   @Parameters(index = "0", paramLabel = "NEW_TABLE", description = "The table to create.")
@@ -46,10 +44,7 @@ public final class TableImport extends JobCommand {
       description = "The path of a file, a folder of files or an export.")
   Path path;
 
-  @Option(
-      names = "--key",
-      paramLabel = "KEY",
-      description = "The partition key and optional sort key, as NAME:TYPE,NAME:TYPE.")
+  @Option(names = "--key", paramLabel = "KEY", description = TableKey.DESCRIPTION)
   @Nullable String key;
 
   @Option(
@@ -93,7 +88,7 @@ public final class TableImport extends JobCommand {
 
   private String defineTable() {
     if (key != null && definition == null) {
-      return defineFromKey(key);
+      return TableKey.toDefinition(key);
     } else if (definition != null && key == null) {
       return readDefinition(definition);
     }
@@ -109,25 +104,5 @@ public final class TableImport extends JobCommand {
     } catch (IOException e) {
       throw CommandException.failed(definition + " does not exist, or the server may not read it.");
     }
-  }
-
-  private String defineFromKey(String key) {
-    if (!key.matches(ATTRIBUTE + "(," + ATTRIBUTE + ")?")) {
-      throw usageError("--key must look like id:S or id:S,time:N. The types are S, N and B.");
-    }
-    List<String> attributes = new ArrayList<>();
-    List<String> schema = new ArrayList<>();
-    for (String attribute : key.split(",", -1)) {
-      int colon = attribute.lastIndexOf(':');
-      String name = attribute.substring(0, colon);
-      attributes.add(
-          "{\"AttributeName\":\"%s\",\"AttributeType\":\"%s\"}"
-              .formatted(name, attribute.substring(colon + 1)));
-      schema.add(
-          "{\"AttributeName\":\"%s\",\"KeyType\":\"%s\"}"
-              .formatted(name, schema.isEmpty() ? "HASH" : "RANGE"));
-    }
-    return "{\"BillingMode\":\"PAY_PER_REQUEST\",\"AttributeDefinitions\":%s,\"KeySchema\":%s}"
-        .formatted(attributes, schema);
   }
 }

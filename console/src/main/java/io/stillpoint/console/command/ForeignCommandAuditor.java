@@ -1,6 +1,7 @@
 package io.stillpoint.console.command;
 
 import io.stillpoint.server.audit.AuditEvent.Result;
+import org.apache.felix.gogo.runtime.CommandNotFoundException;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.CommandSessionListener;
 import org.osgi.service.component.annotations.Component;
@@ -19,7 +20,9 @@ public final class ForeignCommandAuditor implements CommandSessionListener {
 
   @Override
   public void afterExecute(CommandSession session, CharSequence line, Exception failure) {
-    record(line, Result.FAILED);
+    // The arguments of a mistyped partiql:run would quote items.
+    boolean unknown = failure instanceof CommandNotFoundException;
+    record(unknown ? line.toString().strip().split("\\s", 2)[0] : line, Result.FAILED);
   }
 
   @Override

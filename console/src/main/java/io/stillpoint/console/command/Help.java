@@ -13,7 +13,9 @@ import picocli.CommandLine.Parameters;
 /** Lists the commands or prints the usage of one. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("help")
-@Command(header = "Lists the commands, or explains one.", footer = "  help table:list")
+@Command(
+    header = "Lists the commands, or explains one.",
+    footer = {"  help table:list", "  help swap"})
 public final class Help extends ReadOnlyCommand {
   /** The commands that lead the list, in this order. */
   private static final List<String> EVERYDAY =
@@ -23,6 +25,7 @@ public final class Help extends ReadOnlyCommand {
           "backend:list",
           "table:list",
           "table:describe",
+          "partiql:run",
           "top",
           "job:list",
           "backup:create",
@@ -35,15 +38,25 @@ public final class Help extends ReadOnlyCommand {
 
   @Reference Shell shell;
 
-  @Parameters(arity = "0..1", paramLabel = "COMMAND", description = "The command to explain.")
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "COMMAND",
+      description = "The command to explain, or a group to list, such as swap.")
   @Nullable String command;
 
   @Override
   protected String execute() {
-    if (command != null) {
+    if (command != null && shell.hasCommand(command)) {
       return shell.executeAs(invoker(), command, "--help");
     }
     List<String> all = shell.visibleCommandNames();
+    if (command != null) {
+      List<String> group = CommandNames.inGroup(command.replaceFirst(":$", ""), all);
+      if (group.isEmpty()) {
+        throw shell.unknownCommand(command);
+      }
+      return list("COMMAND", group) + "\n\nRun COMMAND --help for options and examples.";
+    }
     List<String> everyday = EVERYDAY.stream().filter(all::contains).toList();
     List<String> others = all.stream().filter(name -> !EVERYDAY.contains(name)).toList();
     return TextTable.join(list("EVERYDAY COMMANDS", everyday), list("OTHER COMMANDS", others))

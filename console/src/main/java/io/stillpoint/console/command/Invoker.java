@@ -3,6 +3,7 @@ package io.stillpoint.console.command;
 import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.server.audit.Actor;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +28,12 @@ public record Invoker(
 
   public Invoker withUpload(Path jar) {
     return new Invoker(actor, permissions, directory, jar);
+  }
+
+  public Invoker with(Permission added) {
+    Set<Permission> all = EnumSet.of(added);
+    all.addAll(permissions);
+    return new Invoker(actor, all, directory, upload);
   }
 
   public boolean may(Permission permission) {

@@ -109,7 +109,8 @@ public final class Shell {
       ShellCommand command = parser.getCommand();
       command.invoker = invoker;
       unqualifyTables(parser);
-      String line = SecretMask.maskArguments(arguments);
+      command.checkArguments();
+      String line = command.quotesItems() ? "" : SecretMask.maskArguments(arguments);
       // The role comes first, because a command may read a database to tell which grants it needs.
       Optional<String> denial =
           invoker
@@ -118,15 +119,21 @@ public final class Shell {
       if (denial.isPresent()) {
         throw deny(invoker, parser, line, denial.get());
       }
-      return command.isReadOnly()
+      return command.isReadOnly() || command.quotesItems()
           ? command.execute()
           : AuditLog.run(invoker.actor(), parser.getCommandName(), line, command::execute);
     } catch (AdminException e) {
       throw CommandException.failed(Failures.message(e) + suggestArguments(parser));
     } catch (ParameterException e) {
       CommandLine.Help help = parser.getHelp();
+      String problem = Failures.message(e);
       throw CommandException.usageError(
-          e.getMessage() + suggestOption(e) + "\n" + help.fullSynopsis().stripTrailing());
+          (e instanceof CommandLine.UnmatchedArgumentException
+                  ? SecretMask.maskText(problem)
+                  : problem)
+              + suggestOption(e)
+              + "\n"
+              + help.fullSynopsis().stripTrailing());
     }
   }
 
@@ -196,7 +203,12 @@ public final class Shell {
    * Returns a new line with the commands that are spelled like an unknown one, or an empty string.
    */
   public String suggestCommand(String name) {
-    return Suggestions.lineFor(name, commandNames());
+    return CommandNames.suggest(name, commandNames());
+  }
+
+  CommandException unknownCommand(String name) {
+    return CommandException.failed(
+        "Unknown command: " + name + ". Run 'help' to list the commands." + suggestCommand(name));
   }
 
   private static String suggestOption(ParameterException error) {
@@ -238,8 +250,7 @@ public final class Shell {
     ComponentServiceObjects<ShellCommand> instances = commands.get(name);
     ShellCommand command = instances == null ? null : instances.getService();
     if (instances == null || command == null) {
-      throw CommandException.failed(
-          "Unknown command: " + name + ". Run 'help' to list the commands." + suggestCommand(name));
+      throw unknownCommand(name);
     }
     try {
       return action.apply(command);

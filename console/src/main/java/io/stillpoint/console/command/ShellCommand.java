@@ -62,6 +62,20 @@ public abstract class ShellCommand {
    */
   protected abstract String execute();
 
+  /**
+   * Throws a {@link #usageError} for arguments that must not reach the audit trail. Runs before the
+   * invoker is authorized, so it must use no service.
+   */
+  protected void checkArguments() {}
+
+  /**
+   * Returns whether the arguments or errors may quote items. The shell then audits only a refusal,
+   * without the arguments, and the service that the command calls must audit the rest.
+   */
+  protected boolean quotesItems() {
+    return false;
+  }
+
   /** Returns whether this invocation changes nothing and is therefore not audited. */
   protected boolean isReadOnly() {
     return false;

@@ -52,7 +52,7 @@ public final class OperatorCreate extends ShellCommand {
   @Option(
       names = "--edit-items",
       description =
-          "May also edit items and delete tables in the web console, create any key, role or issuer, change settings, and choose where data is stored.")
+          "May also edit items, create and delete tables, create any key, role or issuer, change settings, and choose where data is stored.")
   boolean editItems;
 
   @Option(

@@ -3,6 +3,9 @@ package io.stillpoint.console.socket;
 import io.stillpoint.console.command.CommandException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.felix.gogo.runtime.Parser;
 import org.apache.felix.gogo.runtime.Parser.Executable;
 import org.apache.felix.gogo.runtime.Parser.Operator;
@@ -18,6 +21,10 @@ final class CommandLines {
   /** Starts a command substitution inside a quoted string. */
   private static final String SUBSTITUTION = "$(";
 
+  /** Text in single quotes, an escaped character, or text in double quotes as group 1. */
+  private static final Pattern QUOTED =
+      Pattern.compile("(?s)'[^']*+'|\\\\.|\"((?:[^\"\\\\]++|\\\\.)*+)\"");
+
   private CommandLines() {}
 
   /**
@@ -26,7 +33,7 @@ final class CommandLines {
    * @throws CommandException if the line has a syntax error or an unsupported operator
    */
   static List<String> split(String line) {
-    Program program = parse(line);
+    Program program = parse(keepBraces(line));
     validate(program);
     List<String> commands = new ArrayList<>();
     for (Executable part : program.tokens()) {
@@ -35,6 +42,22 @@ final class CommandLines {
       }
     }
     return commands;
+  }
+
+  /**
+   * Puts double-quoted text with a brace in single quotes, unless it has a substitution. Gogo would
+   * expand the braces of an item or of JSON, and turn <code>"{a,b}"</code> into {@code "a b"}.
+   */
+  private static String keepBraces(String line) {
+    return QUOTED.matcher(line).replaceAll(quoted -> Matcher.quoteReplacement(requote(quoted)));
+  }
+
+  private static String requote(MatchResult quoted) {
+    String text = quoted.group(1);
+    if (text == null || !text.contains("{") || text.contains("${") || text.contains(SUBSTITUTION)) {
+      return quoted.group();
+    }
+    return "'" + text.replaceAll("\\\\([\"\\\\$])", "$1").replace("'", "'\\''") + "'";
   }
 
   private static Program parse(String line) {

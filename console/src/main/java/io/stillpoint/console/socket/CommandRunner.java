@@ -1,6 +1,7 @@
 package io.stillpoint.console.socket;
 
 import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.SecretMask;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -88,7 +89,7 @@ final class CommandRunner implements AutoCloseable {
       if (t instanceof CommandNotFoundException) {
         err.println(
             "Unknown command: "
-                + line.strip()
+                + SecretMask.maskText(line.strip())
                 + suggestions.apply(line.strip().split("\\s", 2)[0])
                 + "\nRun 'help' to list the commands ('bin/stillpoint exec help' outside the shell).");
         return NOT_FOUND;

@@ -4,6 +4,7 @@ import static io.stillpoint.console.command.Services.require;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
+import static java.util.stream.Collectors.toSet;
 
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
@@ -45,6 +46,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  swap:start Music --to pg --dry-run",
       "  swap:start Music --to pg",
+      "  swap:start Music --to pg --finish",
       "  swap:start --group shop --to pg",
       "  swap:start --all-from local --to pg"
     })
@@ -81,6 +83,12 @@ public final class SwapStart extends ShellCommand {
       description = "Only check and estimate. Exit with status 1 if the swap is blocked.")
   boolean dryRun;
 
+  @Option(
+      names = "--finish",
+      description =
+          "Wait for cutover, and then delete the old copy, so that swap:back is not possible. If the shell closes before cutover, the swap continues and keeps the old copy.")
+  boolean finish;
+
   @Option(names = "--volatile", description = "Allow a target that loses its tables when it stops.")
   boolean allowVolatile;
 
@@ -104,11 +112,40 @@ public final class SwapStart extends ShellCommand {
     List<SwapSummary> started = begin(swaps, tablesByAccount);
     BatchLimitWarning.print(
         backendService, started.stream().map(SwapSummary::servingInstance), target);
+    if (finish) {
+      return output.render(finishAfterCutover(swaps, started), SwapFormatter::formatSwaps);
+    }
     return output.render(
         started,
         all ->
             SwapFormatter.formatSwaps(all)
                 + JobDisplay.nameIds(all.stream().flatMap(swap -> swap.job().stream())));
+  }
+
+  /** Deletes no old copy until every table is on the target, in the swap that has just started. */
+  private List<SwapSummary> finishAfterCutover(Swaps swaps, List<SwapSummary> started) {
+    List<SwapSummary> settled = await(swaps, started);
+    Set<String> ids = started.stream().map(SwapSummary::id).collect(toSet());
+    if (!settled.stream().allMatch(swap -> ids.contains(swap.id()) && hasMoved(swap))) {
+      throw CommandException.failedWithOutput(
+          output.render(settled, SwapFormatter::formatSwaps),
+          "Not every table has moved to '" + target + "', so this command deleted no old copy.");
+    }
+    settled.stream()
+        .filter(swap -> swap.state() == SwapSummary.State.CUT_OVER)
+        .collect(groupingBy(SwapSummary::account, mapping(SwapSummary::table, toList())))
+        .forEach((owner, tables) -> swaps.finish(owner, tables, false));
+    return await(swaps, started);
+  }
+
+  private boolean hasMoved(SwapSummary swap) {
+    return swap.isSettled() && swap.servingInstance().equals(target);
+  }
+
+  private static List<SwapSummary> await(Swaps swaps, List<SwapSummary> started) {
+    return started.stream()
+        .map(swap -> swaps.await(swap.account(), swap.table(), SwapFormatter::showProgress))
+        .toList();
   }
 
   private List<SwapPlan> plan(Swaps swaps, Map<String, List<String>> tablesByAccount) {

@@ -74,7 +74,10 @@ public final class ShellApi {
   }
 
   void run(Request request) throws IOException {
-    Invoker operator = request.operator();
+    Invoker operator =
+        request.settings().itemExplorer()
+            ? request.operator().with(Permission.ITEM_COMMANDS)
+            : request.operator();
     WebExchange exchange = request.exchange();
     String upload = exchange.header("X-Stillpoint-Upload");
     if (!upload.isEmpty()) {

@@ -75,6 +75,13 @@ class CommandRunnerTest {
   }
 
   @Test
+  void keepsBracesInDoubleQuotes() {
+    assertEquals(
+        0, runner.run("t:say \"{'a;': '$5', \\\"b\\\": <<1,2>>} \\\\\"; t:say '\"{1,2}\"'"), err());
+    assertEquals("said {'a;': '$5', \"b\": <<1,2>>} \\\nsaid \"{1,2}\"\n", out());
+  }
+
+  @Test
   void stopsAtFirstFailure() {
     assertEquals(1, runner.run("t:say a; t:fail; t:say b"));
     assertEquals("said a\n", out());

@@ -13,6 +13,7 @@ import io.stillpoint.system.faulty.FaultyJar;
 import io.stillpoint.system.kill.Workloads;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -353,6 +354,97 @@ class AdminIT {
     try {
       Waits.until("it is off", () -> admin.isServing("/api/session", "itemExplorer\":false"));
       assertEquals(403, select(read, session).statusCode());
+    } finally {
+      configure("port=0");
+      Waits.until("it is on", () -> admin.isServing("/api/session", "itemExplorer\":true"));
+    }
+  }
+
+  private static String newOperator(String... arguments) {
+    String[] words =
+        Stream.concat(Stream.of(arguments), Stream.of("--json")).toArray(String[]::new);
+    return "Bearer "
+        + AdminClient.parse(admin.shell("operator:create", words)).get("token").asText();
+  }
+
+  /** Returns the frames of a remote command, in which its output is plain text. */
+  private static String remote(String operator, String... words) {
+    return admin
+        .post(
+            "/api/shell",
+            String.join("\0", words).getBytes(StandardCharsets.UTF_8),
+            AUTHORIZATION,
+            operator)
+        .body();
+  }
+
+  @Test
+  @Tag("OPS-1")
+  void createsFillsPagesAndDeletesTableInTheShell() {
+    admin.shell("table:create", "Paged", "--key", "pk:S,n:N");
+    String rich = "{'l': [true, null, {'m': <<1.5>>}], 'n': 1, 'pk': 'it''s', 't': '%s'}";
+    String control = "\033[2J\n\u009b\u202e";
+    for (String item : List.of(rich.formatted(control), "{'pk': 'it''s', 'n': 2}")) {
+      assertEquals("Done.", admin.shell("partiql:run", "INSERT INTO Paged VALUE " + item));
+    }
+    String read = "SELECT * FROM Paged";
+    List<String> first = admin.shell("partiql:run", read, "--limit=1").lines().toList();
+    assertEquals(rich.formatted("\\u001b[2J\\u000a\\u009b\\u202e"), first.get(0));
+    assertEquals(
+        "{'n': 2, 'pk': 'it''s'}\n1 item.",
+        admin.shell("partiql:run", read, "--next", first.get(2).replaceFirst(".* ", "")));
+    String json = admin.shell("partiql:run", read, "--json");
+    assertTrue(json.matches("\\p{Print}+"), json);
+    assertEquals(control, AdminClient.parse(json).at("/Items/0/t/S").asText());
+
+    assertThrows(RuntimeException.class, () -> admin.shell("table:delete", "Paged"));
+    assertContains(admin.shell("partiql:run", read), "2 items.");
+    admin.shell("table:delete", "Paged", "--yes");
+    Waits.until("it is gone", () -> !sdk.listTables().tableNames().contains("Paged"));
+  }
+
+  @Test
+  @Tag("OPS-10")
+  @Tag("OPS-20")
+  void guardsItemCommandsWithGrantsAndAuditsNoValues() throws IOException {
+    String viewer = newOperator("viewer");
+    String administrator = newOperator("administrator", "--role=administrator");
+    String reader = newOperator("reader", "--read-items");
+    String readingAdministrator = newOperator("both", "--role=administrator", "--read-items");
+    String editor = newOperator("editor", "--role=administrator", "--edit-items");
+    String[] create = {"table:create", "Guarded", "--key=pk:S"};
+    String[] write = {"partiql:run", "INSERT INTO Guarded VALUE {'pk': 'private'}"};
+    String[] read = {"partiql:run", "SELECT * FROM Guarded WHERE pk = 'private'"};
+    String[] delete = {"table:delete", "Guarded", "--yes"};
+    assertContains(remote(editor, create), "Created");
+    assertContains(remote(editor, write), "Done.");
+    assertContains(remote(editor, write), "Duplicate");
+    assertContains(
+        remote(editor, "partiql:run", "UPDATE Guarded SET a = 1, a = 'private' private"),
+        "well formed");
+    for (String operator : List.of(viewer, administrator, reader, readingAdministrator)) {
+      for (String[] change : List.of(create, write, delete)) {
+        assertContains(remote(operator, change), "Permission denied");
+      }
+    }
+    assertContains(remote(viewer, read), "--read-items");
+    assertContains(remote(administrator, read), "--read-items");
+    remote(reader, "partiql:run", read[1] + "; DELETE FROM Guarded WHERE pk = 'private'");
+    assertContains(remote(reader, read), "{'pk': 'private'}");
+    remote(viewer, "instance:add", "pg", "postgres://db/t?pwd=private");
+    remote(editor, "instance:add", "pg", "postgres://db/t?pwd=private");
+    assertContains(
+        LOG, "user=reader, address=127.0.0.1, action=ExecuteStatement, resource=Guarded");
+    assertContains(LOG, "user=viewer, address=127.0.0.1, action=partiql:run, result=denied");
+    assertEquals(-1, LOG.indexOf("private"), LOG::toString);
+
+    configure("port=0", "itemExplorer=false");
+    try {
+      Waits.until("it is off", () -> admin.isServing("/api/session", "itemExplorer\":false"));
+      for (String[] command : List.of(create, write, read, delete)) {
+        assertContains(remote(editor, command), "itemExplorer=true");
+      }
+      assertContains(admin.shell(read[0], read[1]), "1 item.");
     } finally {
       configure("port=0");
       Waits.until("it is on", () -> admin.isServing("/api/session", "itemExplorer\":true"));

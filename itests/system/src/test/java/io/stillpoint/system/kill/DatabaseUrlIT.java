@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.fixtures.cassandra.CassandraTestServer;
 import io.stillpoint.fixtures.mongodb.MongoTestServer;
-import io.stillpoint.fixtures.postgres.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -130,9 +129,7 @@ class DatabaseUrlIT {
     ServerProcess server = servers.start(first, servers.newDatabase());
     AppendingLoad.createTable(server, "items");
     String next = servers.newDatabase();
-    server.command(
-        "instance:add next --backend postgres host=127.0.0.1 user=postgres port=%d database=%s"
-            .formatted(TestServer.port(), next.substring(next.lastIndexOf('/') + 1)));
+    server.command("instance:add", "next", next);
     String advice = server.shell("home:move --to next");
     assertTrue(advice.contains("?instance=next"), advice);
     server.stop();

@@ -161,6 +161,7 @@ class SecurityIT {
         "UpdateTable", "{'TableName':'absent','OnDemandThroughput':{'MaxReadRequestUnits':7}}");
     server.asOwner("PutItem", put);
     server.process.command("scr:list");
+    server.process.shell("partiql:rnu \"SELECT * FROM hidden WHERE pk = 'a value'\"");
     for (String fields :
         List.of(
             "source:api,user:owner,address:127.0.0.1,action:CreateTable,resource:public,result:done",
@@ -178,6 +179,7 @@ class SecurityIT {
             "action:UpdateTable|OnDemandThroughput(MaxReadRequestUnits=7)",
             "action:DeleteBackup|table/hidden/backup/01700000000000-0123abcd",
             "source:shell|action:key:revoke,resource:revoked,result:done",
+            "source:shell|action:partiql:rnu,result:failed",
             "source:shell|action:scr:list,result:done")) {
       awaitAudited("audit.log", fields.split("\\|", -1));
     }

@@ -49,7 +49,8 @@ public final class OperatorAdmin implements Operators {
               + "' is not an operator's name. Use up to 64 letters, digits, '_', '.', '@' and '-'.");
     } else if (permissions.contains(Permission.SERVER_SHELL)) {
       throw new IllegalArgumentException("no credential is local");
-    } else if (permissions.contains(Permission.MOVE_TABLES)) {
+    } else if (permissions.contains(Permission.MOVE_TABLES)
+        || permissions.contains(Permission.ITEM_COMMANDS)) {
       throw new IllegalArgumentException("0.1.0 cannot read this permission");
     }
     byte[] random = new byte[TOKEN_BYTES];

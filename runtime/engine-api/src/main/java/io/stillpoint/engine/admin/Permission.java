@@ -9,8 +9,8 @@ public enum Permission {
   /** Also needed to create a read-only access key, or a trigger. */
   READ_ITEMS("the grant --read-items"),
   /**
-   * Change items and tables in the web console, let keys and roles do so, and choose the databases
-   * and stores that hold them.
+   * Change items and tables in the web console or shell, let keys and roles do so, and choose the
+   * databases and stores that hold them.
    */
   EDIT_ITEMS("the grant --edit-items of operator:create"),
   INSTALL_CODE("the grant --install-code"),
@@ -20,7 +20,12 @@ public enum Permission {
    * Swap or restore tables to existing instances. Never stored: it comes with {@link #EDIT_ITEMS},
    * and with a session from {@code console:token}.
    */
-  MOVE_TABLES("the grant --edit-items of operator:create");
+  MOVE_TABLES("the grant --edit-items of operator:create"),
+  /**
+   * Use the grants for items in shell commands. Never stored: a remote command has it unless the
+   * item explorer is off.
+   */
+  ITEM_COMMANDS("itemExplorer=true in etc/io.stillpoint.admin.cfg");
 
   /** What it takes to decide who may read and write items through the API. */
   public static final Set<Permission> ITEM_ACCESS = Set.of(READ_ITEMS, EDIT_ITEMS);
