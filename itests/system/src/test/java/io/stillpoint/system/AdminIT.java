@@ -412,7 +412,11 @@ class AdminIT {
     String reader = newOperator("reader", "--read-items");
     String readingAdministrator = newOperator("both", "--role=administrator", "--read-items");
     String editor = newOperator("editor", "--role=administrator", "--edit-items");
-    String[] create = {"table:create", "Guarded", "--key=pk:S"};
+    String definition =
+        """
+        {"BillingMode":"PAY_PER_REQUEST","KeySchema":[{"AttributeName":"pk","KeyType":"HASH"}],
+         "AttributeDefinitions":[{"AttributeName":"pk","AttributeType":"S"}]}""";
+    String[] create = {"table:create", "Guarded", "--definition", definition};
     String[] write = {"partiql:run", "INSERT INTO Guarded VALUE {'pk': 'private'}"};
     String[] read = {"partiql:run", "SELECT * FROM Guarded WHERE pk = 'private'"};
     String[] delete = {"table:delete", "Guarded", "--yes"};
