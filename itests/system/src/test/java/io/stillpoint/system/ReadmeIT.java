@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Starts the README's server, runs its {@code $} commands in one shell, and checks the output that
- * it shows. Only the port is changed.
+ * Starts the README's server, runs its SDK call, and its {@code $} commands in one shell, and
+ * checks the output that it shows. Only the port is changed.
  */
 @Tag("OPS-1")
 @Tag("SNAP-1")
@@ -57,7 +57,6 @@ class ReadmeIT {
     Path checkout = Workspace.copySources(folder.resolve("checkout"));
     // A new clone lacks what an earlier run of these commands leaves.
     Files.deleteIfExists(checkout.resolve("lib"));
-    Files.deleteIfExists(checkout.resolve("cities.jsonl"));
     try (Workspace workspace = new Workspace()) {
       workspace.link(SourceTree.ROOT.resolve(BUILD), checkout.resolve(BUILD));
       followReadme(checkout);
@@ -77,6 +76,7 @@ class ReadmeIT {
     Transcript transcript = Transcript.of(readme);
     assertFalse(transcript.output().isEmpty(), "the README has a transcript");
     startServer(home, readme);
+    runSdkCall(readme);
     String output =
         run(home, String.join("\n", transcript.commands()).replace(":8000", ":" + port));
     Iterator<String> printed = output.lines().map(ReadmeIT::withoutPadding).iterator();
@@ -87,6 +87,26 @@ class ReadmeIT {
             printed.hasNext(), () -> "The README shows '" + shown + "', but got:\n" + output);
       } while (!printed.next().matches(regex));
     }
+  }
+
+  /** Runs the block of Java, whose last comment is its output. */
+  private void runSdkCall(List<String> readme) throws Exception {
+    String block = String.join("\n", readme).replaceFirst("(?s).*?```java(.*?)```.*", "$1");
+    Files.writeString(
+        folder.resolve("Call.java"),
+        """
+        import java.net.URI;
+        import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+        import software.amazon.awssdk.regions.Region;
+        import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+        class Call { public static void main(String[] arguments) { %s } }
+        """
+            .formatted(block.replace(":8000", ":" + port)));
+    Files.writeString(
+        folder.resolve("options"), "-cp '" + System.getProperty("java.class.path") + "'");
+    String output =
+        run(folder, "\"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 @options Call.java");
+    assertTrue(output.contains(block.replaceFirst("(?s).*// ", "").strip()), output);
   }
 
   private void startServer(Path home, List<String> readme) throws Exception {
