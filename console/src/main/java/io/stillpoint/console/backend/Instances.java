@@ -14,6 +14,7 @@ import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
 import io.stillpoint.plugins.BackendBundles;
 import io.stillpoint.plugins.BundleState;
 import io.stillpoint.plugins.Owner;
+import io.stillpoint.server.config.NpmPackage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -102,8 +103,8 @@ public final class Instances {
     }
     return switch (owner.kind()) {
       case FILE ->
-          "No installed backend reads %s; correct the file's name, or run backend:install."
-              .formatted(configured.file());
+          "No installed backend reads %s%s; correct the file's name, or run backend:install."
+              .formatted(configured.file(), NpmPackage.leavesOutBackends());
       case OPTION ->
           "The backend that %s needs is not installed; run backend:install.".formatted(owner);
       case DEPLOYMENT ->

@@ -1,5 +1,6 @@
 package io.stillpoint.console.contract;
 
+import io.stillpoint.server.config.NpmPackage;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -86,7 +87,8 @@ public final class TckRunner {
     Path tckDirectory = Path.of(String.valueOf(context.getProperty("stillpoint.kit")));
     List<String> classPath = new ArrayList<>(listJars(tckDirectory));
     if (classPath.isEmpty()) {
-      throw new IOException("no TCK jars found in " + tckDirectory);
+      throw new IOException(
+          "no TCK jars found in " + tckDirectory + NpmPackage.leavesOut("the TCK"));
     }
     Files.createDirectory(folder);
     // The child process deletes this directory when it exits.

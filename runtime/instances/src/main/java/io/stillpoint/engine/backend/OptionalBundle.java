@@ -1,5 +1,6 @@
 package io.stillpoint.engine.backend;
 
+import io.stillpoint.server.config.NpmPackage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -32,7 +33,8 @@ public record OptionalBundle<S>(BundleContext context, String jarName, Class<S> 
         }
       }
     } catch (BundleException e) {
-      throw new IOException("Cannot load " + jar + ": " + e.getMessage(), e);
+      String remark = NpmPackage.leavesOut("S3 and migrations");
+      throw new IOException("Cannot load " + jar + ": " + e.getMessage() + remark, e);
     }
     return Optional.ofNullable(context.getServiceReference(type))
         .map(context::getService)

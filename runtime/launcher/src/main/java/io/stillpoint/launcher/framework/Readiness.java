@@ -7,6 +7,7 @@ import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.server.config.ConfigurationProperties;
 import io.stillpoint.server.config.Development;
 import io.stillpoint.server.config.EndpointStatus;
+import io.stillpoint.server.config.NpmPackage;
 import io.stillpoint.server.config.SuppliedKey;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.config.ConfigurationStatus;
@@ -270,7 +271,11 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
       if (!isHomeDefined()) {
         throw new LaunchException(
             ExitStatus.STORAGE,
-            name + " is not defined for any installed backend. " + missingHomeAdvice());
+            name
+                + " is not defined for any installed backend"
+                + NpmPackage.leavesOutBackends()
+                + ". "
+                + missingHomeAdvice());
       }
       return new State(
           ExitStatus.STORAGE,

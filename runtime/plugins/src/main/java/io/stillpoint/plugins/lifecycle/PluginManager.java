@@ -30,6 +30,7 @@ import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.plugins.jar.Source;
 import io.stillpoint.plugins.jar.TrustPolicy;
 import io.stillpoint.plugins.probation.Probation;
+import io.stillpoint.server.config.NpmPackage;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -356,6 +357,10 @@ public final class PluginManager implements Plugins {
         .orElseThrow(
             () ->
                 new AdminException(
-                    "No backend '" + backend + "' is installed. Nothing was changed."));
+                    "No backend '"
+                        + backend
+                        + "' is installed"
+                        + NpmPackage.leavesOutBackends()
+                        + ". Nothing was changed."));
   }
 }

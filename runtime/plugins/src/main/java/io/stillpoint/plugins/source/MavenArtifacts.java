@@ -1,5 +1,6 @@
 package io.stillpoint.plugins.source;
 
+import io.stillpoint.server.config.NpmPackage;
 import io.stillpoint.support.concurrent.Failures;
 import java.io.IOException;
 import java.net.URI;
@@ -67,7 +68,10 @@ record MavenArtifacts(BundleContext context) {
           .loadClass("org.ops4j.pax.url.mvn.MavenResolvers");
     } catch (BundleException | ClassNotFoundException e) {
       throw new IOException(
-          "the Maven resolver cannot be loaded: " + Failures.message(Failures.cause(e)), e);
+          "the Maven resolver cannot be loaded: "
+              + Failures.message(Failures.cause(e))
+              + NpmPackage.leavesOut("the resolver"),
+          e);
     }
   }
 }
