@@ -1,14 +1,18 @@
 'use strict';
 
-const { spawn } = require('node:child_process');
+const { execFile, spawn } = require('node:child_process');
 const path = require('node:path');
 const { createInterface } = require('node:readline');
 // Tests may replace the global timers with fake ones.
 const { clearTimeout, setTimeout } = require('node:timers');
 
 const LAUNCHER = path.join(__dirname, 'bin', 'stillpoint');
-/** The line of the server's banner, which it prints once the seed is loaded. */
-const ENDPOINT_LINE = /^ {2}endpoint {2}(http\S+)$/;
+/** Lines of the server's banner, which it prints once the seed is loaded. */
+const BANNER_LINES = {
+  endpoint: /^ {2}endpoint +(http\S+)$/,
+  data: /^ {2}data +(.+) \(temporary;/,
+  consoleUrl: /^ {2}(http\S+#sign-in=\S+)$/,
+};
 /** Longer than the server's own limit for stopping. */
 const STOP_TIMEOUT_MS = 30_000;
 const KEPT_LINES = 50;
@@ -17,13 +21,15 @@ const KEPT_LINES = 50;
 class ServerProcess {
   #child;
   #lastLines = [];
-  /** Resolves with the endpoint. */
+  /** @type {Record<string, string>} */
+  #banner = {};
+  /** Resolves once the banner is complete. */
   #ready;
   /** Resolves with the reason, once the process has ended and its output has been read. */
   #ended;
 
-  constructor(args, log) {
-    const child = spawn(LAUNCHER, args, { env: environment() });
+  constructor(args, variables, log) {
+    const child = spawn(LAUNCHER, args, { env: { ...environment(), ...variables } });
     this.#child = child;
     this.#ended = new Promise((resolve) => {
       child.on('error', (error) => resolve(error.message));
@@ -31,9 +37,14 @@ class ServerProcess {
     });
     this.#ready = new Promise((resolve) => {
       this.#read(child.stdout, (line) => {
-        const match = ENDPOINT_LINE.exec(line);
-        if (match) {
-          resolve(match[1]);
+        for (const [name, pattern] of Object.entries(BANNER_LINES)) {
+          const match = pattern.exec(line);
+          if (match) {
+            this.#banner[name] ??= match[1];
+          }
+        }
+        if (Object.keys(BANNER_LINES).every((name) => name in this.#banner)) {
+          resolve(undefined);
         }
         log?.(line);
       });
@@ -41,13 +52,13 @@ class ServerProcess {
     this.#read(child.stderr, log ?? ((line) => process.stderr.write(`${line}\n`)));
   }
 
-  /** Returns the endpoint once the server is ready. Otherwise ends the server, and throws. */
-  async awaitEndpoint(timeout) {
+  /** Returns the banner's values once the server is ready. Otherwise ends the server, and throws. */
+  async awaitBanner(timeout) {
     let timer;
     const late = new Promise((resolve) => {
       timer = setTimeout(resolve, timeout, `it was not ready within ${timeout} ms`);
     });
-    const failure = await Promise.race([this.#ready.then(() => undefined), this.#ended, late]);
+    const failure = await Promise.race([this.#ready, this.#ended, late]);
     clearTimeout(timer);
     if (failure) {
       const error = new Error([`Cannot start Stillpoint: ${failure}.`, ...this.#lastLines].join('\n'));
@@ -58,7 +69,15 @@ class ServerProcess {
     for (const handle of [this.#child, ...this.#child.stdio]) {
       handle.unref();
     }
-    return this.#ready;
+    return this.#banner;
+  }
+
+  /** Runs a command of the server's shell, or rejects with its error. */
+  run(command, timeout) {
+    return new Promise((resolve, reject) => {
+      execFile(LAUNCHER, [`--data=${this.#banner.data}`, ...command], { env: environment(), timeout }, (error, out, err) =>
+        error ? reject(new Error(err.trim() || error.message)) : resolve(out));
+    });
   }
 
   requireRunning() {

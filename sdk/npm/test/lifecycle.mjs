@@ -1,6 +1,6 @@
 import { DynamoDB } from '@aws-sdk/client-dynamodb';
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -22,6 +22,12 @@ function copySeed() {
   return folder;
 }
 
+function runCommand(...args) {
+  const env = { ...process.env, STILLPOINT_DATABASE: undefined };
+  const { stdout, stderr } = spawnSync('node_modules/.bin/stillpoint', args, { env, encoding: 'utf8', timeout: 120_000 });
+  return stdout + stderr;
+}
+
 const damage = (seed) => writeFileSync(`${seed}/Notes.json`, '[{"no": "key"}]');
 
 describe('two servers', () => {
@@ -30,16 +36,40 @@ describe('two servers', () => {
     seed: [new URL('seed', import.meta.url), 'template.yaml'],
     parameters: { Stage: 'test', 'AWS::StackName': 'shop' },
   };
-  let first, second;
+  let first, second, data;
 
   before(async () => {
     process.env.STILLPOINT_DATABASE = 'postgres://meant-for@127.0.0.1:1/another-server';
-    [first, second] = await Promise.all([start({ seed }), start(withTemplate)]);
+    const log = (line) => (data ??= / {2}data +(\S+)/.exec(line)?.[1]);
+    [first, second] = await Promise.all([start({ seed }), start({ ...withTemplate, log })]);
   });
 
   test('keep their parameters across a reset', async () => {
     await second.reset();
     assert.deepEqual((await new DynamoDB(second.clientConfig).listTables()).TableNames, ['Notes', 'shop-test']);
+  });
+
+  test("have a link that signs in to the console", async () => {
+    const { origin, hash } = new URL(second.consoleUrl);
+    const response = await fetch(`${origin}/api/sign-in`, {
+      method: 'POST',
+      headers: { 'Content-Type': 'application/json', Origin: origin },
+      body: JSON.stringify({ token: hash.replace('#sign-in=', '') }),
+    });
+    assert.equal(response.status, 200, await response.text());
+  });
+
+  test('explain what the package leaves out', () => {
+    for (const command of [
+      'instance:add pg --backend postgres host=127.0.0.1',
+      'backend:install mvn:org.example/backend/1',
+      'migration:start Orders --from http://127.0.0.1:1',
+      `contract:run ${data}/report`,
+    ]) {
+      assert.match(runCommand('--data', data, ...command.split(' ')), /the npm package leaves out/);
+    }
+    const database = '--database=postgres://app@127.0.0.1:1/tables';
+    assert.match(runCommand('--data=on-postgres', '--port=0', '--admin-port=0', database), /the npm package leaves out/);
   });
 
   test('reset separately', async () => {
@@ -76,6 +106,9 @@ test('mistaken options are refused', async () => {
     await assert.rejects(start(options), TypeError);
   }
   await assert.rejects(start({ parameters: { Stage: undefined } }), TypeError);
+  for (const triggers of [{ Notes() {} }, [{ table: 'Notes' }], [{ table: 'Notes', handler() {}, filter: {} }]]) {
+    await assert.rejects(start({ triggers }), TypeError);
+  }
 });
 
 test('a server with much output starts, and ends with its killed parent', async () => {

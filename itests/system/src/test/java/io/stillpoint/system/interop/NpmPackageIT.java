@@ -55,6 +55,19 @@ class NpmPackageIT {
   }
 
   @Test
+  @Tag("DEV-3")
+  void callsFunctionsAsTriggers() throws Exception {
+    System.out.println(packed.run(project, "node triggers.mjs"));
+  }
+
+  @Test
+  void staysSmall() throws Exception {
+    long bytes = Long.parseLong(packed.run(project, "cat \"$packed\"/*.tgz | wc -c").strip());
+    // The runtime's size depends on the JDK.
+    assertTrue(bytes < 60_000_000, bytes + " bytes");
+  }
+
+  @Test
   void installsCommand() throws Exception {
     assertContains(" on Java ", packed.run(project, "node_modules/.bin/stillpoint --version"));
   }
