@@ -1,6 +1,5 @@
 package io.stillpoint.launcher.database;
 
-import static io.stillpoint.server.config.DatabaseSettings.INSTANCE;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.launcher.error.LaunchException;
@@ -25,8 +24,8 @@ public record HomeDatabase(String pid, Map<String, String> settings) {
       DatabaseSettings database = DatabaseSettings.parse(text, "--database-password ");
       Map<String, String> added = new HashMap<>();
       password.ifPresent(reference -> added.put("password", reference.toString()));
-      if (!database.settings().containsKey(INSTANCE)) {
-        added.put(INSTANCE, DEFAULT_NAME);
+      if (!database.settings().containsKey(DatabaseSettings.INSTANCE)) {
+        added.put(DatabaseSettings.INSTANCE, DEFAULT_NAME);
       }
       return new HomeDatabase(
           "io.stillpoint." + database.backend(), database.with(added).settings());
@@ -37,6 +36,6 @@ public record HomeDatabase(String pid, Map<String, String> settings) {
 
   /** Returns the name of the instance. */
   public String name() {
-    return requireNonNull(settings.get(INSTANCE));
+    return requireNonNull(settings.get(DatabaseSettings.INSTANCE));
   }
 }
