@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.stillpoint.console.web.Route.Request;
 import io.stillpoint.engine.admin.Items;
 import io.stillpoint.server.audit.Actor;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -11,6 +13,9 @@ import java.util.Map;
  * it.
  */
 final class ItemRequest {
+  /** Limits how long an import holds a thread of the listener. */
+  private static final int MAX_IMPORTED_ITEMS = 100;
+
   private final WebExchange exchange;
   private final Items items;
   private final JsonNode body;
@@ -32,6 +37,10 @@ final class ItemRequest {
     exchange.sendJsonText(200, items.select(sender, query()));
   }
 
+  void execute() {
+    exchange.sendJsonText(200, items.execute(sender, query()));
+  }
+
   void open() {
     exchange.sendJson(200, items.open(sender, text("table"), body.path("key").toString()));
   }
@@ -39,6 +48,17 @@ final class ItemRequest {
   void add() {
     items.add(sender, text("table"), text("item"));
     exchange.sendJson(200, Map.of());
+  }
+
+  void importItems() {
+    List<String> texts = new ArrayList<>();
+    body.path("items").forEach(item -> texts.add(item.asText()));
+    if (texts.size() > MAX_IMPORTED_ITEMS) {
+      throw new HttpException(400, "A request can import " + MAX_IMPORTED_ITEMS + " items.");
+    }
+    Items.Existing existing =
+        body.path("replace").booleanValue() ? Items.Existing.REPLACE : Items.Existing.KEEP;
+    exchange.sendJson(200, items.importItems(sender, text("table"), texts, existing));
   }
 
   void replace() {
@@ -54,6 +74,24 @@ final class ItemRequest {
   void createTable() {
     items.createTable(sender, body.path("request").toString());
     exchange.sendJson(200, Map.of());
+  }
+
+  void updateTable() {
+    items.updateTable(sender, body.path("request").toString());
+    exchange.sendJson(200, Map.of());
+  }
+
+  void updateTimeToLive() {
+    items.updateTimeToLive(sender, body.path("request").toString());
+    exchange.sendJson(200, Map.of());
+  }
+
+  void openStream() {
+    exchange.sendJson(200, items.openStream(sender, text("table")));
+  }
+
+  void readStream() {
+    exchange.sendJsonText(200, items.readStream(sender, text("iterator")));
   }
 
   void deleteTable() {

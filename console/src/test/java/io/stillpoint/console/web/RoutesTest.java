@@ -93,7 +93,7 @@ class RoutesTest {
     expect(administrators, "POST /api/recovery/", "snapshot:close");
     Set<Caller> itemReaders =
         Set.of(Caller.SESSION, Caller.READING_VIEWER, Caller.READER, Caller.EDITOR);
-    expect(itemReaders, "POST /api/", "items");
+    expect(itemReaders, "POST /api/", "items items/open-stream items/read-stream");
     expect(itemReaders, "GET /api/", "recent-requests");
     expect(
         Set.of(Caller.SESSION, Caller.READER, Caller.EDITOR),
@@ -103,6 +103,7 @@ class RoutesTest {
     expect(movers, "POST /api/", "swaps/dry-run swaps/start swaps/back recovery/backup:restore");
     Set<Caller> editors = Set.of(Caller.EDITOR);
     expect(editors, "POST /api/items/", "open add replace delete create-table delete-table");
+    expect(editors, "POST /api/items/", "execute import update-table update-ttl");
     expect(editors, "POST /api/instances/", "add change test");
     expect(editors, "POST /api/", "dev/reset");
     Set<Caller> installers = Set.of(Caller.SESSION, Caller.INSTALLER);

@@ -53,6 +53,8 @@ class AdminFuzzIT {
                   "/api/", "items poller/wake backups: table:000000000000: archives:000000000000:"),
               routes("/api/", "verifications:000000000000: triggers access access/explain"),
               routes("/api/items/", "open add replace delete create-table delete-table"),
+              routes(
+                  "/api/items/", "execute import update-table update-ttl open-stream read-stream"),
               routes("/api/swaps/", "dry-run start abort back finish"),
               routes("/api/plugins/", "upload upload/ inspect install update start stop uninstall"),
               routes("/api/plugins/", "rollback lift"),

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.admin;
 
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -40,6 +42,20 @@ public interface Items {
   /** A whole item, as it is now. */
   record Opened(String item, String version) {}
 
+  /** What an import does with an item whose key is taken. */
+  enum Existing {
+    KEEP,
+    REPLACE
+  }
+
+  /**
+   * How far an import got.
+   *
+   * @param kept the number of items that were left out because their keys were taken
+   * @param failure why the item after the written and kept ones ended the import
+   */
+  record Imported(int written, int kept, Optional<String> failure) {}
+
   /**
    * Returns the JSON of the ExecuteStatement response, with a TableName added. Refuses any
    * statement but SELECT.
@@ -54,6 +70,9 @@ public interface Items {
   /** Adds an item, unless its key is taken. */
   void add(Sender sender, String table, String item);
 
+  /** Writes items in their order, and stops at the first that fails. Audited once. */
+  Imported importItems(Sender sender, String table, List<String> items, Existing existing);
+
   /** Replaces an item with one that has the same key. */
   void replace(Sender sender, Basis basis, String item);
 
@@ -61,6 +80,21 @@ public interface Items {
 
   /** Runs a CreateTable request. */
   void createTable(Sender sender, String request);
+
+  /** Runs an UpdateTable request. */
+  void updateTable(Sender sender, String request);
+
+  /** Runs an UpdateTimeToLive request. */
+  void updateTimeToLive(Sender sender, String request);
+
+  /** Returns an iterator at the end of each shard of a table's stream. */
+  List<String> openStream(Sender sender, String table);
+
+  /**
+   * Returns the JSON of the GetRecords response. A response without records is not audited, because
+   * a live view asks every second.
+   */
+  String readStream(Sender sender, String iterator);
 
   /** Runs a DeleteTable request, which a table with deletion protection refuses. */
   void deleteTable(Sender sender, String table);

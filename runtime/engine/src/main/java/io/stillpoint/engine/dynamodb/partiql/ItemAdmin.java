@@ -12,14 +12,17 @@ import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.ExecuteStatement;
+import io.stillpoint.protocol.model.GetRecords;
 import io.stillpoint.protocol.model.ImportTable;
 import io.stillpoint.protocol.partiql.BoundStatement;
 import io.stillpoint.protocol.partiql.StatementCache;
 import io.stillpoint.server.audit.Actor;
 import io.stillpoint.server.audit.AuditEvent;
 import io.stillpoint.server.audit.AuditEvent.Result;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -61,6 +64,7 @@ public final class ItemAdmin implements Items {
 
   private String run(Sender sender, Query query, Role role) {
     String table = "";
+    String detail = "";
     Result result = Result.FAILED;
     try {
       JsonWriter request =
@@ -76,6 +80,7 @@ public final class ItemAdmin implements Items {
       BoundStatement statement =
           statements.bind(ExecuteStatement.from(JsonFields.parse(body).object()).statement());
       table = statement.table().name();
+      detail = statement.isSelect() ? "" : "write";
       if (role == Role.READ_ONLY && !statement.isSelect()) {
         result = Result.DENIED;
         throw new AdminException(
@@ -88,7 +93,7 @@ public final class ItemAdmin implements Items {
     } catch (ServiceException | IllegalArgumentException e) {
       throw new AdminException(String.valueOf(e.getMessage()));
     } finally {
-      audit(sender, "ExecuteStatement", table, result);
+      event(sender, "ExecuteStatement", table, result).with("detail", detail).record();
     }
   }
 
@@ -114,17 +119,54 @@ public final class ItemAdmin implements Items {
         "PutItem",
         table,
         "An item with this key exists. Nothing was saved.",
-        () -> {
-          Bytes description =
-              client(sender, Role.READ_ONLY).send("DescribeTable", body(table, Map.of()));
-          String key =
-              JsonFields.parse(description)
-                  .child("Table")
-                  .children("KeySchema")
-                  .get(0)
-                  .text("AttributeName");
-          return Map.of("Item", parseItem(item), "Expected", new Json.Obj(Map.of(key, ABSENT)));
-        });
+        () -> Map.of("Item", parseItem(item), "Expected", expectingNoItem(sender, table)));
+  }
+
+  @Override
+  public Imported importItems(Sender sender, String table, List<String> items, Existing existing) {
+    int written = 0;
+    int kept = 0;
+    Result result = Result.FAILED;
+    try {
+      Map<String, Json> members = new HashMap<>();
+      if (existing == Existing.KEEP) {
+        members.put("Expected", expectingNoItem(sender, table));
+      }
+      LocalClient client = client(sender, Role.READ_WRITE);
+      for (String item : items) {
+        members.put("Item", parseItem(item));
+        try {
+          client.send("PutItem", body(table, members));
+          written++;
+        } catch (ServiceException e) {
+          if (e.type() != ErrorType.CONDITIONAL_CHECK_FAILED) {
+            throw e;
+          }
+          kept++;
+        }
+      }
+      result = Result.DONE;
+      return new Imported(written, kept, Optional.empty());
+    } catch (ServiceException | AdminException e) {
+      return new Imported(written, kept, Optional.of(String.valueOf(e.getMessage())));
+    } finally {
+      event(sender, "PutItem", table, result).with("detail", "imported " + written).record();
+    }
+  }
+
+  private Json expectingNoItem(Sender sender, String table) {
+    String key = describe(sender, table).children("KeySchema").get(0).text("AttributeName");
+    return new Json.Obj(Map.of(key, ABSENT));
+  }
+
+  private JsonFields describe(Sender sender, String table) {
+    return ask(sender, "DescribeTable", LocalClient.request(table)).child("Table");
+  }
+
+  /** Ends a request that only reads, and sends it. */
+  private JsonFields ask(Sender sender, String operation, JsonWriter request) {
+    return JsonFields.parse(
+        client(sender, Role.READ_ONLY).send(operation, request.endObject().toBytes()));
   }
 
   @Override
@@ -174,12 +216,69 @@ public final class ItemAdmin implements Items {
 
   @Override
   public void createTable(Sender sender, String request) {
+    administer(sender, "CreateTable", request);
+  }
+
+  @Override
+  public void updateTable(Sender sender, String request) {
+    administer(sender, "UpdateTable", request);
+  }
+
+  @Override
+  public void updateTimeToLive(Sender sender, String request) {
+    administer(sender, "UpdateTimeToLive", request);
+  }
+
+  private void administer(Sender sender, String operation, String request) {
     String table = parse(request).get("TableName") instanceof Json.Str name ? name.value() : "";
     audited(
         sender,
-        "CreateTable",
+        operation,
         table,
-        () -> client(sender, Role.ADMIN).send("CreateTable", Bytes.utf8(request)));
+        () -> client(sender, Role.ADMIN).send(operation, Bytes.utf8(request)));
+  }
+
+  @Override
+  public List<String> openStream(Sender sender, String table) {
+    return audited(sender, "GetShardIterator", table, () -> latestIterators(sender, table));
+  }
+
+  private List<String> latestIterators(Sender sender, String table) {
+    if (!(describe(sender, table).object().get("LatestStreamArn") instanceof Json.Str arn)) {
+      throw new AdminException("This table has no stream.");
+    }
+    JsonFields stream =
+        ask(sender, "DescribeStream", new JsonWriter().object().member("StreamArn", arn.value()));
+    List<String> iterators = new ArrayList<>();
+    for (JsonFields shard : stream.child("StreamDescription").children("Shards")) {
+      JsonWriter request =
+          new JsonWriter()
+              .object()
+              .member("StreamArn", arn.value())
+              .member("ShardId", shard.text("ShardId"))
+              .member("ShardIteratorType", "LATEST");
+      iterators.add(ask(sender, "GetShardIterator", request).text("ShardIterator"));
+    }
+    return iterators;
+  }
+
+  @Override
+  public String readStream(Sender sender, String iterator) {
+    String table = "";
+    try {
+      Bytes request =
+          new JsonWriter().object().member("ShardIterator", iterator).endObject().toBytes();
+      table =
+          GetRecords.from(JsonFields.parse(request).object()).iterator().stream().table().name();
+      Bytes page = client(sender, Role.READ_ONLY).send("GetRecords", request);
+      if (!JsonFields.parse(page).children("Records").isEmpty()) {
+        event(sender, "GetRecords", table, Result.DONE).record();
+      }
+      return page.utf8();
+    } catch (ServiceException | IllegalArgumentException e) {
+      event(sender, "GetRecords", table, Result.FAILED).record();
+      throw new AdminException(String.valueOf(e.getMessage()));
+    }
   }
 
   @Override
@@ -271,14 +370,13 @@ public final class ItemAdmin implements Items {
     } catch (ServiceException e) {
       throw new AdminException(String.valueOf(e.getMessage()));
     } finally {
-      audit(sender, operation, table, result);
+      event(sender, operation, table, result).record();
     }
   }
 
-  private static void audit(Sender sender, String operation, String table, Result result) {
-    new AuditEvent(
+  private static AuditEvent event(Sender sender, String operation, String table, Result result) {
+    return new AuditEvent(
             new Actor(sender.source(), sender.user(), sender.address()), operation, table, result)
-        .with("account", sender.account())
-        .record();
+        .with("account", sender.account());
   }
 }
