@@ -1,17 +1,15 @@
-// The dialogs that create a table, and that show and change items.
+// The dialogs that show and change items.
 
 import { Form, close } from './dialogs.js';
-import { notationSwitch, simplestNotation, whyNotPlain, writeItem } from './item-json.js';
+import { visible } from './format.js';
+import { excerpt, literal, notationSwitch, simplestNotation, whyNotPlain, writeItem } from './item-json.js';
 import { post, resources, showDialog } from './store.js';
 import { Component, button, el, h, loading, notice } from './ui.js';
 
 /**
  * @import { Item } from './item-json.js'
- * @typedef {{account: string, description: any, onChanged: (before: Item | null, after: Item | null) => void}} EditableTable
+ * @typedef {{account: string, description: any, onChanged: (before: Item[], after: Item | null) => void}} EditableTable
  */
-
-const DEFAULT_ACCOUNT = '000000000000';
-const KEY_TYPES = { S: 'String', N: 'Number', B: 'Binary' };
 
 export const mayEdit = () => resources.session.data.mayEdit;
 
@@ -21,7 +19,7 @@ export const typeOf = (description, name) =>
 const keyOf = (description, valueOf) =>
   Object.fromEntries(description.KeySchema.map(({ AttributeName: name }) => [name, valueOf(name)]));
 
-const panel = (title, ...content) =>
+export const panel = (title, ...content) =>
   el('fieldset.item', el('h2', { id: 'form-title' }, title), ...content, el('footer', button('Close', close)));
 
 /** Shows an `item` in either notation. */
@@ -66,10 +64,10 @@ async function reread(table, result) {
   return { basis: { key, version }, stored: { ...key, ...JSON.parse(item) } };
 }
 
-/** @type {(table: EditableTable, before: Item | null, sent: Item | null) => Promise<void>} */
+/** @type {(table: EditableTable, before: Item[], sent: Item) => Promise<void>} */
 async function finish(table, before, sent) {
   // The server respells numbers such as 1.50. The write has succeeded even if this read fails.
-  const after = sent && await reread(table, sent).then(({ stored }) => stored, () => sent);
+  const after = await reread(table, sent).then(({ stored }) => stored, () => sent);
   close();
   table.onChanged(before, after);
 }
@@ -77,55 +75,70 @@ async function finish(table, before, sent) {
 /** @type {(item: Item, number: number) => void} */
 export const showItem = (item, number) => showDialog(panel(`Item ${number}`, h(ItemText, { item })));
 
+/** @type {(table: EditableTable, title: string, initial: Item) => Promise<import('preact').VNode<any>>} */
+function adder(table, title, initial) {
+  const save = (item) => send(table, 'add', { item: JSON.stringify(item) }).then(() => finish(table, [], item));
+  return editor({ title, action: 'Add', initial, target: { description: table.description }, save });
+}
+
 /** @param {EditableTable} table */
 export function showAdd(table) {
   const { description } = table;
   const initial = keyOf(description, (name) => ({ S: { S: '' }, N: { N: '0' }, B: { B: '' } })[typeOf(description, name)]);
-  const save = (item) => send(table, 'add', { item: JSON.stringify(item) }).then(() => finish(table, null, item));
-  showDeferred(`Add an item to ${description.TableName}`,
-    (title) => editor({ title, action: 'Add', initial, target: { description }, save }));
+  showDeferred(`Add an item to ${description.TableName}`, (title) => adder(table, title, initial));
 }
 
 /** @type {(table: EditableTable, result: Item) => void} */
 export const showEdit = (table, result) => showDeferred('Edit item', async (title) => {
   const { basis, stored } = await reread(table, result);
-  const save = (item) => send(table, 'replace', { ...basis, item: JSON.stringify(item) }).then(() => finish(table, result, item));
+  const save = (item) => send(table, 'replace', { ...basis, item: JSON.stringify(item) }).then(() => finish(table, [result], item));
   return editor({ title, action: 'Save', initial: stored, target: { description: table.description, stored }, save });
 });
 
 /** @type {(table: EditableTable, result: Item) => void} */
-export const showDelete = (table, result) => showDeferred('Delete this item?', async (title) => {
-  const { basis, stored } = await reread(table, result);
-  const submit = () => send(table, 'delete', basis).then(() => finish(table, result, null));
-  return h(Form, { title, action: 'Delete', danger: true, submit }, h(ItemText, { item: stored }));
-});
+export const showDuplicate = (table, result) => showDeferred('Duplicate item: give the copy a new key',
+  async (title) => adder(table, title, (await reread(table, result)).stored));
 
-async function createTable(form) {
-  const keys = ['HASH', 'RANGE'].filter((role) => form.get(role) !== '');
-  const request = {
-    TableName: form.get('name'),
-    BillingMode: 'PAY_PER_REQUEST',
-    KeySchema: keys.map((role) => ({ AttributeName: form.get(role), KeyType: role })),
-    AttributeDefinitions: keys.map((role) => ({ AttributeName: form.get(role), AttributeType: form.get(`${role}-type`) })),
-    ...(form.has('stream') && { StreamSpecification: { StreamEnabled: true, StreamViewType: 'NEW_AND_OLD_IMAGES' } }),
-  };
-  await post('items/create-table', { account: form.get('account'), request });
-  close();
-  location.hash = `#items/${form.get('account')}/${request.TableName}`;
+/** @type {(table: EditableTable, results: Item[]) => void} */
+export function showDelete(table, results) {
+  const keyText = (item) => excerpt(literal({ M: keyOf(table.description, (name) => item[name]) }));
+  const naming = (item) => (error) => Promise.reject(new Error(`${keyText(item)}: ${error.message}`));
+  showDeferred(results.length === 1 ? 'Delete this item?' : `Delete these ${results.length} items?`, async (title) => {
+    const remaining = [];
+    for (const result of results) remaining.push({ result, ...await reread(table, result).catch(naming(result)) });
+    async function submit() {
+      const deleted = [];
+      try {
+        while (remaining.length > 0) {
+          await send(table, 'delete', remaining[0].basis).catch(naming(remaining[0].result));
+          deleted.push(remaining.shift().result);
+        }
+        close();
+      } catch (error) {
+        if (remaining.length === results.length) throw error;
+        throw new Error(`${error.message} Deleted before it: ${results.length - remaining.length} of ${results.length}.`, { cause: error });
+      } finally {
+        if (deleted.length > 0) table.onChanged(deleted, null);
+      }
+    }
+    return h(Form, { title, action: 'Delete', danger: true, submit }, results.length === 1
+      ? h(ItemText, { item: remaining[0].stored })
+      : el('pre.json', { tabindex: 0 }, results.map(keyText).join('\n')));
+  });
 }
 
-function CreateTable() {
-  const text = (label, name, attributes) => el('label.field', label, el('input', { name, autocomplete: 'off', ...attributes }));
-  const key = (label, role) => el('.key',
-    text(label, role, { required: role === 'HASH' }),
-    el('label.field', 'Type', el('select', { name: `${role}-type` },
-      Object.entries(KEY_TYPES).map(([value, title]) => el('option', { value }, title)))));
-  return h(Form, { title: 'Create a table', action: 'Create', submit: createTable },
-    text('Name', 'name', { required: true }),
-    key('Partition key', 'HASH'),
-    key('Sort key (optional)', 'RANGE'),
-    text('Account', 'account', { required: true, defaultValue: DEFAULT_ACCOUNT }),
-    el('label.check', el('input', { type: 'checkbox', name: 'stream' }), 'With a stream of new and old images'));
+/**
+ * Asks before it runs an INSERT, UPDATE or DELETE, whose text may have come from a link.
+ * @type {(account: string, statement: string, onWritten: () => void) => void}
+ */
+export function showWrite(account, statement, onWritten) {
+  async function submit() {
+    const { Items: [returned] = [] } = await post('items/execute', { account, statement, limit: 1 })
+      .catch((error) => Promise.reject(new Error(visible(error.message))));
+    showDialog(returned ? panel('The statement returned this item', h(ItemText, { item: returned })) : null);
+    onWritten();
+  }
+  showDialog(h(Form, { title: 'Run this write?', action: 'Write', danger: true, submit },
+    el('p', `It changes an item in the account ${account}.`),
+    el('pre.json', { tabindex: 0 }, statement.split('\n').map((line) => visible(line.replaceAll('\t', ' '))).join('\n'))));
 }
-
-export const createTableButton = () => mayEdit() && button('Create table', () => showDialog(h(CreateTable, null)));

@@ -13,6 +13,7 @@ export const PLAIN = 'Plain JSON';
 export const TYPED = 'DynamoDB JSON';
 
 const SHORT_LIST_LENGTH = 60;
+const MAX_EXCERPT_LENGTH = 200;
 
 /** Indenting can multiply the size of an item by ten, so a longer one gets one line for each attribute. */
 const MAX_INDENTED_LENGTH = 1_000_000;
@@ -22,6 +23,32 @@ export const quote = (text) => visible(JSON.stringify(text));
 
 /** @type {(text: string, length: number) => string} */
 export const shorten = (text, length) => (text.length > length ? `${text.slice(0, length)}…` : text);
+
+/** @param {string} text */
+export const excerpt = (text) => visible(shorten(text, MAX_EXCERPT_LENGTH));
+
+/**
+ * Writes the beginning of a value on one line, without its type descriptors.
+ * @type {(value: Value) => string}
+ */
+export function literal(value) {
+  const [[type, content]] = Object.entries(value);
+  const list = (elements, write) => elements.slice(0, MAX_EXCERPT_LENGTH).map(write).join(', ');
+  if (type === 'L') return `[${list(content, literal)}]`;
+  if (type === 'M') return `{${list(Object.entries(content), ([name, member]) => `${name}: ${literal(member)}`)}}`;
+  if (type.length === 2) return `<<${list(content, (member) => literal({ [type[0]]: member }))}>>`;
+  if (type === 'S') return JSON.stringify(content.slice(0, MAX_EXCERPT_LENGTH));
+  return type === 'NULL' ? 'null' : String(content);
+}
+
+/**
+ * Returns the names of the attributes that any item has: first the keys, and then the others in order.
+ * @type {(items: Item[], keys: string[]) => string[]}
+ */
+export function attributeNames(items, keys) {
+  const found = new Set(items.flatMap((item) => Object.keys(item)));
+  return [...new Set([...keys.filter((key) => found.has(key)), ...[...found].sort()])];
+}
 
 /** @type {(value: Value) => boolean} */
 const hasPlainForm = (value) =>

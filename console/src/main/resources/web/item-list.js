@@ -1,9 +1,10 @@
 // Shows a page of items, which are untrusted and may be huge.
 
-import * as format from './format.js';
-import { showDelete, showEdit, showItem } from './item-dialogs.js';
-import { TYPED, shorten, whyNotPlain, writeItem } from './item-json.js';
-import { Component, button, el, notice } from './ui.js';
+import { Form, close } from './dialogs.js';
+import { showEdit, showItem } from './item-dialogs.js';
+import { TYPED, attributeNames, excerpt, literal, shorten, whyNotPlain, writeItem } from './item-json.js';
+import { showDialog } from './store.js';
+import { Component, button, el, h } from './ui.js';
 
 /**
  * @import { Item, Value } from './item-json.js'
@@ -13,114 +14,156 @@ import { Component, button, el, notice } from './ui.js';
  * @property {number} first the number of the first item
  * @property {string} view
  * @property {string[]} keys
+ * @property {string[]} columns the chosen attributes; empty for the first ones
+ * @property {Item[]} selected
+ * @property {(selected: Item[]) => void} onSelect
  * @property {import('./item-dialogs.js').EditableTable} [table] absent unless the items may be changed
  */
 
-const MAX_COLUMNS = 30;
-const MAX_CELL_LENGTH = 200;
-const MAX_CELL_LINES = 4;
+const DEFAULT_COLUMNS = 30;
+const MAX_COLUMNS = 200;
 const MAX_JSON_LENGTH = 2000;
 
-/** @param {string} text */
-const excerpt = (text) => format.visible(shorten(text, MAX_CELL_LENGTH));
-
 /**
- * Writes a value on one line, without its type descriptors.
- * @type {(value: Value) => string}
+ * Returns the attributes that the items have, and those of them that the grid shows. Keys come first, and always show.
+ * @type {(items: Item[], keys: string[], columns: string[]) => {all: string[], shown: string[]}}
  */
-function literal(value) {
-  const [[type, content]] = Object.entries(value);
-  const list = (elements, write) => elements.slice(0, MAX_CELL_LENGTH).map(write).join(', ');
-  if (type === 'L') return `[${list(content, literal)}]`;
-  if (type === 'M') return `{${list(Object.entries(content), ([name, member]) => `${name}: ${literal(member)}`)}}`;
-  if (type.length === 2) return `<<${list(content, (member) => literal({ [type[0]]: member }))}>>`;
-  if (type === 'S') return JSON.stringify(content.slice(0, MAX_CELL_LENGTH));
-  return type === 'NULL' ? 'null' : String(content);
+export function columnsOf(items, keys, columns) {
+  const all = attributeNames(items, keys);
+  const chosen = all.filter((name) => keys.includes(name) || columns.includes(name));
+  return { all, shown: columns.length > 0 ? chosen.slice(0, MAX_COLUMNS) : all.slice(0, DEFAULT_COLUMNS) };
 }
 
-/**
- * Shows a value. A map, or a list of maps or lists, gets a line for each of its first members.
- * @param {Value} value
- */
-function cell(value) {
-  const title = `Type ${Object.keys(value)[0]}`;
-  const members = Object.entries(value.M ?? (value.L?.some((each) => each.M ?? each.L) ? value.L : []));
-  if (members.length === 0) {
-    // An empty string keeps its quotes.
-    if (value.S) return el('.value', { title }, excerpt(value.S));
-    return el(value.N ? 'span.literal' : '.value.literal', { title }, excerpt(literal(value)));
+/** @type {(items: Item[], keys: string[], columns: string[], choose: (columns: string[]) => void) => void} */
+export function showColumns(items, keys, columns, choose) {
+  const { all, shown } = columnsOf(items, keys, columns);
+  const offered = [...new Set([...all.slice(0, MAX_COLUMNS), ...columns])].filter((name) => !keys.includes(name));
+  const checkAll = (checked) => (event) => event.target.form.querySelectorAll('input').forEach((box) => (box.checked = checked));
+  function submit(form) {
+    const chosen = offered.filter((_, place) => form.has(place));
+    // Choosing all shows later attributes too. An empty list would mean the same, so "none" names a key.
+    if (chosen.length === offered.length && all.length <= DEFAULT_COLUMNS) choose([]);
+    else choose(chosen.length > 0 ? chosen : all.slice(0, 1));
+    close();
   }
-  const shown = members.length > MAX_CELL_LINES ? members.slice(0, MAX_CELL_LINES - 1) : members;
-  return el('.members', { title },
-    shown.map(([name, member]) => [
-      el('.value.caption', value.L ? `[${name}]` : excerpt(name)),
-      el('.value.literal', excerpt(literal(member))),
-    ]),
-    shown.length < members.length && el('.caption.more', `and ${format.count(members.length - shown.length)} more`));
+  showDialog(h(Form, { title: 'Choose columns', action: 'Show', submit },
+    el('.switch', button('All', checkAll(true)), button('None', checkAll(false))),
+    el('.fields.choices', offered.map((name, place) => el('label.check',
+      el('input', { type: 'checkbox', name: place, defaultChecked: shown.includes(name) || columns.includes(name) }),
+      el('span.value', excerpt(name)))))));
+}
+
+/** @param {Value} value */
+function cell(value) {
+  // An empty string keeps its quotes.
+  const text = excerpt(value.S || literal(value));
+  return el(value.N ? 'span.literal' : value.S ? '.value' : '.value.literal', { title: `${Object.keys(value)[0]}: ${text}` }, text);
 }
 
 /**
- * The Tab key stops only at the buttons of the current item, and the arrow keys choose another.
+ * The Tab key stops only at the controls of the current item, and the arrow keys choose another.
  * @extends {Component<Props, State>}
  */
 export class ItemList extends Component {
   state = { current: 0 };
 
-  /** Polling redraws the console every second, which this component skips. */
-  shouldComponentUpdate({ items, view, keys }, { current }) {
-    const { props, state } = this;
-    return items !== props.items || view !== props.view || String(keys) !== String(props.keys) || current !== state.current;
+  resizes = new ResizeObserver(() => this.pinColumns());
+
+  get element() {
+    return /** @type {HTMLElement} */ (this.base);
   }
 
-  /** @type {(event: KeyboardEvent, row: number, column: number) => void} */
-  moveFocus(event, row, column) {
+  /** Polling redraws the console every second, which this component skips. */
+  shouldComponentUpdate(next, { current }) {
+    const { props, state } = this;
+    const layout = ({ view, keys, columns, table }) => JSON.stringify([view, keys, columns, table?.description.AttributeDefinitions]);
+    return next.items !== props.items || next.selected !== props.selected || current !== state.current
+      || layout(next) !== layout(/** @type {any} */ (props));
+  }
+
+  componentDidMount() {
+    this.resizes.observe(this.element);
+  }
+
+  componentDidUpdate() {
+    this.pinColumns();
+  }
+
+  componentWillUnmount() {
+    this.resizes.disconnect();
+  }
+
+  /** Tells the style sheet where each fixed column ends, which only the layout knows. */
+  pinColumns() {
+    let end = 0;
+    this.element.querySelectorAll('th.pinned').forEach((header, column) => {
+      end += header.getBoundingClientRect().width;
+      this.element.style.setProperty(`--end${column}`, `${end}px`);
+    });
+  }
+
+  /** @type {(event: KeyboardEvent, row: number) => void} */
+  moveFocus(event, row) {
     const target = { ArrowUp: row - 1, ArrowDown: row + 1, Home: 0, End: this.props.items.length - 1 }[event.key];
     if (target == null) return;
     event.preventDefault();
-    /** @type {Element} */ (this.base).querySelectorAll('.switch')[target]?.querySelectorAll('button')[column]?.focus();
+    const rows = this.element.querySelectorAll('.switch');
+    const column = [...rows[row].children].findIndex((control) => control === event.target);
+    /** @type {HTMLElement | undefined} */ (rows[target]?.children[column])?.focus();
   }
 
+  /** @param {Item} item */
+  isEditable = (item) => !!this.props.table && this.props.keys.every((key) => Object.hasOwn(item, key));
+
   /** @param {number} row */
-  buttons(row) {
-    const { items, first, keys, table } = this.props;
+  controls(row) {
+    const { items, first, table, selected, onSelect } = this.props;
     const item = items[row];
-    const actions = {
-      Open: () => showItem(item, first + row),
-      ...(table && keys.every((key) => Object.hasOwn(item, key))
-        && { Edit: () => showEdit(table, item), Delete: () => showDelete(table, item) }),
-    };
-    return el('.switch', Object.entries(actions).map(([label, onClick], column) => button(label, onClick, 'plain', {
+    const editable = table && this.isEditable(item);
+    const attributes = (label) => ({
       'aria-label': `${label} item ${first + row}`,
       'aria-describedby': 'item-keys',
       tabindex: row === Math.min(this.state.current, items.length - 1) ? 0 : -1,
       onFocus: () => this.setState({ current: row }),
-      onKeyDown: (event) => this.moveFocus(event, row, column),
-    })));
+      onKeyDown: (event) => this.moveFocus(event, row),
+    });
+    const toggle = () => onSelect(items.filter((each) => selected.includes(each) !== (each === item)));
+    return el('.switch',
+      editable && el('input', { type: 'checkbox', checked: selected.includes(item), onChange: toggle, ...attributes('Select') }),
+      button('Open', () => showItem(item, first + row), 'plain', attributes('Open')),
+      editable && button('Edit', () => showEdit(table, item), 'plain', attributes('Edit')));
+  }
+
+  selectAll() {
+    const { items, selected, onSelect } = this.props;
+    const editable = items.filter(this.isEditable);
+    return editable.length > 0 && el('input', {
+      type: 'checkbox',
+      'aria-label': 'Select all items of this page',
+      checked: selected.length === editable.length,
+      onChange: (event) => onSelect(event.target.checked ? editable : []),
+    });
   }
 
   grid() {
-    const { items, keys } = this.props;
-    const found = new Set(items.flatMap((item) => Object.keys(item)));
-    const names = [...new Set([...keys.filter((key) => found.has(key)), ...[...found].sort()])];
-    const shown = names.slice(0, MAX_COLUMNS);
-    return [
-      names.length > shown.length && notice('warn',
-        `Showing ${shown.length} of ${format.count(names.length)} attributes. Open an item to see all of them.`),
-      el('.scroll.items', el('table', { 'aria-label': 'Items' },
-        el('thead', el('tr', el('th', 'Item'), shown.map((name) =>
-          el('th', el('.value', excerpt(name), keys.includes(name) && el('span.tag', 'key')))))),
-        el('tbody', items.map((item, row) =>
-          el('tr', el('td', this.buttons(row)), shown.map((name) => el('td', Object.hasOwn(item, name) && cell(item[name])))))))),
-    ];
+    const { items, keys, columns } = this.props;
+    const { shown } = columnsOf(items, keys, columns);
+    const tag = (base, name) => (keys.includes(name) ? `${base}.pinned` : base);
+    return el('table', { 'aria-label': 'Items' },
+      el('thead', el('tr', el('th.pinned', el('.check', this.selectAll(), 'Item')), shown.map((name) =>
+        el(tag('th', name), el('.value', excerpt(name), keys.includes(name) && el('span.tag', 'key')))))),
+      el('tbody', items.map((item, row) => el('tr',
+        el('td.pinned', this.controls(row)),
+        shown.map((name) => el(tag('td', name), Object.hasOwn(item, name) && cell(item[name])))))));
   }
 
   documents() {
     return this.props.items.map((item, row) => el('.document',
       el('pre.json', whyNotPlain(item) && el('span.tag', TYPED), shorten(writeItem(item), MAX_JSON_LENGTH)),
-      this.buttons(row)));
+      this.controls(row)));
   }
 
   render() {
-    return el('div', this.props.view === 'JSON' ? this.documents() : this.grid());
+    return el('.scroll.items', this.props.view === 'JSON' ? this.documents() : this.grid());
   }
 }

@@ -1,9 +1,10 @@
-// Reads an item from a syntax tree: JSON.parse would round numbers, drop repeated names and forget positions.
+// Reads items from a syntax tree: JSON.parse would round numbers, drop repeated names and forget positions.
 // The server checks the item again. The limits are those of
 // https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/HowItWorks.NamingRulesDataTypes.html
 
 import { jsonLanguage } from '@codemirror/lang-json';
-import { PLAIN, quote, shorten } from './item-json.js';
+import { readCsv } from './item-csv.js';
+import { PLAIN, TYPED, quote, shorten } from './item-json.js';
 
 /**
  * @import { SyntaxNode } from '@lezer/common'
@@ -124,6 +125,13 @@ class Parser {
     return members;
   }
 
+  /** @param {SyntaxNode} item */
+  attributes(item) {
+    const nodes = this.members(item);
+    check(!nodes.has(''), nodes.get('') ?? item, 'An attribute needs a name.');
+    return nodes;
+  }
+
   /** @type {(node: SyntaxNode, level: number) => Item} */
   map(node, level) {
     // Unlike an assignment, fromEntries treats __proto__ as any other name.
@@ -202,10 +210,10 @@ class Parser {
   }
 }
 
-/** @type {(item: Item, nodes: Map<string, SyntaxNode>, target: Target) => void} */
-function checkKeys(item, nodes, { description, stored }) {
+/** @type {(item: Item, root: SyntaxNode, nodes: Map<string, SyntaxNode>, target: Target) => void} */
+function checkKeys(item, root, nodes, { description, stored }) {
   for (const { AttributeName: name } of description.KeySchema) {
-    check(nodes.has(name), { from: 0, to: 1 }, `The key ${quote(name)} is missing.`);
+    check(nodes.has(name), { from: root.from, to: root.from + 1 }, `The key ${quote(name)} is missing.`);
   }
   const keys = [description, ...description.GlobalSecondaryIndexes ?? [], ...description.LocalSecondaryIndexes ?? []]
     .flatMap((each) => each.KeySchema);
@@ -235,13 +243,54 @@ export function parseItem(text, notation, target) {
   let item;
   try {
     const root = parser.root();
-    const nodes = parser.members(root);
-    check(!nodes.has(''), nodes.get('') ?? root, 'An attribute needs a name.');
+    const nodes = parser.attributes(root);
     item = parser.map(root, 0);
-    checkKeys(item, nodes, target);
+    checkKeys(item, root, nodes, target);
     return { item, problem: parser.warning };
   } catch (error) {
     if (!(error instanceof Mistake)) throw error;
     return { item, problem: error.problem };
   }
 }
+
+/**
+ * Reads a list of items, or one on each line, in either notation. It unwraps {"Item": …}, as in an export, and
+ * {"Items": […]}, as from a scan. Throws at the first error.
+ * @type {(text: string, description: any) => Item[]}
+ */
+export function parseJsonFile(text, description) {
+  // Within one JSON value, no line break separates } from {.
+  const list = /^\s*\[/.test(text) ? text : `[${text.replace(/\}(?=[ \t\r]*\n\s*\{)/g, '},')}]`;
+  const parser = new Parser(list, PLAIN);
+  const key = description.KeySchema[0].AttributeName;
+  /** @param {SyntaxNode} node */
+  function unwrap(node) {
+    const members = parser.members(node);
+    const [one, several] = members.has(key) ? [] : [members.get('Item'), members.get('Items')];
+    if (several?.name === 'Array') return children(several);
+    return [one?.name === 'Object' ? one : node];
+  }
+  try {
+    return children(parser.root()).flatMap(unwrap).map((node) => {
+      const nodes = parser.attributes(node);
+      // A key is never a map, so the key tells the notation.
+      parser.notation = nodes.get(key)?.name === 'Object' ? TYPED : PLAIN;
+      const item = parser.map(node, 0);
+      checkKeys(item, node, nodes, { description });
+      return item;
+    });
+  } catch (error) {
+    if (!(error instanceof Mistake)) throw error;
+    throw new Error(`Line ${list.slice(0, error.problem.from).split('\n').length}: ${error.message}`, { cause: error });
+  }
+}
+
+/**
+ * Reads a CSV file. Throws at the first error.
+ * @type {(text: string, description: any) => Item[]}
+ */
+export const parseCsvFile = (text, description) => readCsv(text, description).map(({ line, item }) => {
+  const { problem } = parseItem(JSON.stringify(item), TYPED, { description });
+  if (problem) throw new Error(`Line ${line}: ${problem.message}`);
+  return item;
+});

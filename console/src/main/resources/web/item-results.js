@@ -1,18 +1,20 @@
 // Runs one query and pages through its results. Each run has its own component, so a late response changes nothing.
 
 import * as format from './format.js';
-import { mayEdit, showAdd } from './item-dialogs.js';
-import { ItemList } from './item-list.js';
-import { select, use } from './store.js';
-import { Component, button, card, el, empty, h, loading, notice, pager } from './ui.js';
+import { mayEdit, showAdd, showDelete, showDuplicate } from './item-dialogs.js';
+import { showDownload, showImport } from './item-files.js';
+import { ItemList, columnsOf, showColumns } from './item-list.js';
+import { ask, use } from './store.js';
+import { Component, button, el, empty, h, loading, notice, pager } from './ui.js';
 
 /**
  * @import { Item } from './item-json.js'
  * @typedef {{account: string, statement: string, parameters?: object[]}} Query
- * @typedef {{page: number, view: string}} Display
- * @typedef {Display & {query: Query, onDisplay: (change: Partial<Display>) => void}} Props
+ * @typedef {{page: number, view: string, columns: string[]}} Display
+ * @typedef {Display & {query: Query, outcome: string, onDisplay: (change: Partial<Display>) => void, onImported: () => void}} Props
  * @typedef {object} State
  * @property {Item[][]} pages
+ * @property {Item[]} selected
  * @property {string} [nextToken]
  * @property {string} [source] the table that the statement names
  * @property {{requests: number, matches: number} | null} [reading]
@@ -26,8 +28,14 @@ const PAGE_SIZE = 50;
 const SCAN_LIMIT = 1000;
 const ENOUGH_CHARACTERS = 500_000;
 
-/** @type {(account: string, name: string) => any} */
-export const describe = (account, name) => use(`table:${account}:${name}`).data?.description;
+/**
+ * Returns a table's description once it is known. A table that is being deleted has no schema, and so has none.
+ * @type {(account: string, name: string) => any}
+ */
+export function describe(account, name) {
+  const description = use(`table:${account}:${name}`).data?.description;
+  return description?.KeySchema && description;
+}
 
 /**
  * Reads on from a position until a page is full, the table ends, or `keepGoing` returns false for the number of matches.
@@ -43,7 +51,7 @@ async function readPages(query, position, keepGoing) {
   let full;
   let source;
   do {
-    const response = await select({ ...query, limit, nextToken });
+    const response = await ask('items', { ...query, limit, nextToken });
     items.push(...response.Items);
     nextToken = response.NextToken;
     source = response.TableName;
@@ -58,7 +66,7 @@ async function readPages(query, position, keepGoing) {
 /** @extends {Component<Props, State>} */
 export class Results extends Component {
   /** @type {State} */
-  state = { pages: [] };
+  state = { pages: [], selected: [], outcome: this.props.outcome };
 
   stopped = false;
   removed = false;
@@ -83,7 +91,7 @@ export class Results extends Component {
       return !this.stopped && !this.removed;
     };
     this.stopped = false;
-    this.setState({ error: '', outcome: '' });
+    this.setState({ error: '', selected: [] });
     try {
       while (page >= pages.length && (nextToken || pages.length === 0) && keepGoing(0)) {
         const more = await readPages(this.props.query, nextToken, keepGoing);
@@ -109,12 +117,13 @@ export class Results extends Component {
    */
   showChange = (before, after) => {
     const replacement = after ? [after] : [];
-    const pages = before
-      ? this.state.pages.map((items) => items.flatMap((item) => (item === before ? replacement : item)))
+    const pages = before.length > 0
+      ? this.state.pages.map((items) => items.flatMap((item) => (before.includes(item) ? replacement : item)))
       : this.state.pages.with(this.page, [...replacement, ...this.state.pages[this.page]]);
-    const outcome = before ? `Item ${after ? 'saved' : 'deleted'}.` : 'Item added. It is shown first until the next run.';
-    this.setState({ pages, outcome });
-    // The dialog returns the focus to its button, which is gone if the last row was deleted.
+    const changed = after ? 'Item saved.' : `${format.plural(before.length, 'item')} deleted.`;
+    const outcome = before.length > 0 ? changed : 'Item added. It is shown first until the next run.';
+    this.setState({ pages, outcome, selected: [] });
+    // The dialog returns the focus to its button, which is gone with the selection.
     setTimeout(() => {
       if (document.activeElement !== document.body) return;
       const buttons = [.../** @type {Element} */ (this.base).querySelectorAll('button')];
@@ -122,16 +131,19 @@ export class Results extends Component {
     });
   };
 
-  list(description, table) {
-    const { page, state: { pages, nextToken, reading } } = this;
-    const keys = description?.KeySchema.map((key) => key.AttributeName) ?? [];
+  list(keys, table) {
+    const { page, props: { view, columns }, state: { pages, nextToken, reading, selected } } = this;
     const items = pages[page];
     const first = pages.slice(0, page).flat().length + 1;
     const more = page < pages.length - 1 || nextToken;
-    const turn = (step) => !reading && (() => this.turnTo(page + step));
+    const turn = (step) => !reading && (() => {
+      this.setState({ outcome: '' });
+      this.turnTo(page + step);
+    });
     const range = items.length > 0 ? `Items ${format.count(first)} to ${format.count(first + items.length - 1)}` : '';
+    const onSelect = (chosen) => this.setState({ selected: chosen });
     return [
-      items.length > 0 && h(ItemList, { key: page, items, first, view: this.props.view, keys, table }),
+      items.length > 0 && h(ItemList, { key: page, items, first, view, keys, columns, table, selected, onSelect }),
       items.length === 0 && (more
         ? empty('No match in this part of the table', 'Choose Next to read on.')
         : empty(first === 1 ? 'No item matches' : 'No more items')),
@@ -139,24 +151,41 @@ export class Results extends Component {
     ];
   }
 
-  render() {
-    const { query: { account, parameters }, view, onDisplay } = this.props;
-    const { pages, source, reading, error, outcome } = this.state;
-    const description = source && describe(account, source);
-    const table = mayEdit() && description ? { account, description, onChanged: this.showChange } : undefined;
-    const tools = [
+  tools(keys, table) {
+    const { query, view, columns, onDisplay, onImported } = this.props;
+    const { pages, source, nextToken, selected, outcome } = this.state;
+    const items = pages[this.page] ?? [];
+    const { all, shown } = columnsOf(view === 'Table' ? items : [], keys, columns);
+    return [
       el('span.outcome', { role: 'status' }, outcome),
       el('span', { id: 'item-keys' }, '↑ and ↓ move between items'),
+      shown.length < all.length && el('span', `Showing ${shown.length} of ${format.count(all.length)} attributes`),
+      table && selected.length === 1 && button('Duplicate', () => showDuplicate(table, selected[0])),
+      table && selected.length > 0
+        && button(`Delete ${format.plural(selected.length, 'item')}`, () => showDelete(table, selected), 'destructive'),
       table && button('Add item', () => showAdd(table)),
+      table && button('Import', () => showImport(query.account, table.description, onImported)),
+      source && (nextToken || pages.some((page) => page.length > 0)) && button('Download', () => showDownload(query, source, keys)),
+      all.some((name) => !keys.includes(name))
+        && button('Columns', () => showColumns(items, keys, columns, (chosen) => onDisplay({ columns: chosen }))),
       el('.switch', { role: 'group', 'aria-label': 'View' }, ['Table', 'JSON'].map((each) =>
         button(each, () => onDisplay({ view: each }), 'plain', { 'aria-pressed': each === view }))),
     ];
-    return card(parameters ? 'Results of the query by key' : 'Results', tools,
+  }
+
+  render() {
+    const { account, parameters } = this.props.query;
+    const { pages, source, reading, error } = this.state;
+    const description = source && describe(account, source);
+    const keys = description ? description.KeySchema.map((key) => key.AttributeName) : [];
+    const table = mayEdit() && description ? { account, description, onChanged: this.showChange } : undefined;
+    return el('section.card.results',
+      el('header', el('h2', parameters ? 'Results of the query by key' : 'Results'), el('.aside', this.tools(keys, table))),
       error && notice('bad', format.visible(error)),
       reading && reading.requests > 0 && el('.pager.toolbar',
         el('span.caption', { role: 'status' },
           `Searching: ${format.count(reading.matches)} found in ${format.plural(reading.requests, 'page')} so far.`),
         button('Stop', () => (this.stopped = true))),
-      pages.length > 0 ? this.list(description, table) : !error && loading());
+      pages.length > 0 ? this.list(keys, table) : !error && loading());
   }
 }

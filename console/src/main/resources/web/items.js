@@ -1,75 +1,118 @@
-// The item explorer. Each query is an entry of the browser's history, but its values are not in the URL.
+// The item explorer. The URL has the table and the query, as in #items/ACCOUNT/Orders?statement=SELECT+….
 
 import { SignIn } from './dialogs.js';
 import * as format from './format.js';
-import { createTableButton } from './item-dialogs.js';
+import { mayEdit, showWrite } from './item-dialogs.js';
 import { Results, describe } from './item-results.js';
-import { NO_KEYS, QueryForm } from './query-form.js';
-import { currentUser, historyState, resources, saveHistoryState } from './store.js';
-import { Component, card, chip, el, empty, h, withData } from './ui.js';
+import { StreamView } from './item-stream.js';
+import { QueryForm, queryByKey, readFields, writeFields } from './query-form.js';
+import { currentUser, redraw, resources, use } from './store.js';
+import { changeTableButton, createTableButton } from './table-dialogs.js';
+import { Component, chip, el, empty, h, loading, withData } from './ui.js';
 
 /**
- * @import { Display, Query } from './item-results.js'
+ * @import { Display } from './item-results.js'
  * @import { KeyFields } from './query-form.js'
  * @typedef {{account: string, name: string}} Table
- * @typedef {{tables: Table[], initial: Table}} Props
- * @typedef {Table & Display & {statement: string, fields: KeyFields, query: Query}} Visit What Back restores.
+ * @typedef {Table & {tables: Table[]}} Props
+ * @typedef {object} State
+ * @property {string} statement as typed, and perhaps not run
+ * @property {KeyFields} fields as typed
+ * @property {number} runs counts the runs, so that the same query can run again
+ * @property {string} outcome what the write before this run did
  */
 
-/** @type {(table: Table, view?: string) => Visit} */
-function browse({ account, name }, view = 'Table') {
-  const statement = `SELECT * FROM "${name}"`;
-  return { account, name, statement, fields: NO_KEYS, query: { account, statement }, page: 0, view };
+/** Only chooses what the page offers. A statement from the URL goes to a route that refuses all but SELECT. */
+const isWrite = (statement) => /^\s*(insert|update|delete)\b/i.test(statement);
+
+const urlQuery = () => new URLSearchParams(location.hash.replace(/^[^?]*/, ''));
+
+/** @type {(table: Table, query?: URLSearchParams) => string} */
+const hashOf = ({ account, name }, query) => `#items/${account}/${name}${query?.size ? `?${query}` : ''}`;
+
+/** @type {(query: URLSearchParams) => Display} */
+const readDisplay = (query) => ({
+  page: Math.max(0, parseInt(query.get('page') ?? '') - 1 || 0),
+  view: query.get('view') === 'JSON' ? 'JSON' : 'Table',
+  columns: query.getAll('column'),
+});
+
+/** @type {(query: URLSearchParams, display: Display) => URLSearchParams} */
+function withDisplay(query, { page, view, columns }) {
+  const result = new URLSearchParams([...query].filter(([name]) => !['page', 'view', 'column'].includes(name)));
+  if (page > 0) result.set('page', String(page + 1));
+  if (view !== 'Table') result.set('view', view);
+  columns.forEach((name) => result.append('column', name));
+  return result;
 }
 
-/** @extends {Component<Props, Visit>} */
+/** @extends {Component<Props, State>} */
 class Explorer extends Component {
-  hash = location.hash;
+  /** @type {State} */
+  state = { ...this.readUrl(), runs: 0, outcome: '' };
 
-  /** @type {Visit} */
-  state = historyState() ?? browse(this.props.initial);
+  restore = () => this.setState({ ...this.readUrl(), outcome: '' });
 
-  restore = () => {
-    if (location.hash === this.hash) this.setState(historyState() ?? browse(this.props.initial));
-  };
+  readUrl() {
+    const query = urlQuery();
+    return { statement: query.get('statement') ?? `SELECT * FROM "${this.props.name}"`, fields: readFields(query) };
+  }
 
   componentDidMount() {
-    addEventListener('popstate', this.restore);
+    addEventListener('hashchange', this.restore);
   }
 
   componentWillUnmount() {
-    removeEventListener('popstate', this.restore);
+    removeEventListener('hashchange', this.restore);
   }
 
-  /** @param {Partial<Visit>} change */
-  run(change) {
-    const visit = { ...this.state, ...change, page: 0 };
-    if (JSON.stringify(visit.query) !== JSON.stringify(this.state.query)) history.pushState(null, '');
-    saveHistoryState(visit);
-    this.setState(visit);
+  /**
+   * Makes a query an entry of the browser's history, and runs it. Setting location.hash would move the focus.
+   * @param {URLSearchParams} query
+   */
+  run(query, outcome = '') {
+    const hash = hashOf(this.props, withDisplay(query, { ...readDisplay(urlQuery()), page: 0 }));
+    if (hash !== location.hash) history.pushState(null, '', hash);
+    this.setState({ runs: this.state.runs + 1, outcome });
   }
 
   /** @param {Partial<Display>} change */
   display(change) {
-    if (location.hash === this.hash) saveHistoryState({ ...(historyState() ?? browse(this.state)), ...change });
-    this.setState(change);
+    const query = urlQuery();
+    history.replaceState(null, '', hashOf(this.props, withDisplay(query, { ...readDisplay(query), ...change })));
+    this.forceUpdate();
+  }
+
+  /** @param {Table} table */
+  choose(table) {
+    history.pushState(null, '', hashOf(table));
+    redraw();
+    /** @type {?HTMLElement} */ (document.querySelector('[name=table]'))?.focus();
+  }
+
+  /** Runs the query again, and says what a write has done. A write in the URL gives way to the whole table. */
+  refresh(outcome) {
+    // A write can end after the user has left the page.
+    if (location.hash.split('?')[0] !== hashOf(this.props)) return;
+    this.run(isWrite(urlQuery().get('statement') ?? '') ? new URLSearchParams() : urlQuery(), outcome);
   }
 
   statementForm() {
-    const { account, name, statement, view } = this.state;
+    const { account, name, tables } = this.props;
+    const { statement } = this.state;
     const run = (event) => {
       event.preventDefault();
-      this.run({ query: { account, statement } });
+      if (mayEdit() && isWrite(statement)) showWrite(account, statement, () => this.refresh('The statement has run.'));
+      else this.run(new URLSearchParams({ statement }));
     };
-    const { tables } = this.props;
-    const choose = (event) => this.run(browse(tables[event.target.selectedIndex], view));
+    const choose = (event) => this.choose(tables[event.target.selectedIndex]);
     return el('form.query', { onSubmit: run },
-      el('label.field', 'Table', el('select', { value: `${account}/${name}`, onChange: choose }, tables.map((row) =>
+      el('label.field', 'Table', el('select', { name: 'table', value: `${account}/${name}`, onChange: choose }, tables.map((row) =>
         el('option', { value: `${row.account}/${row.name}` }, format.tableName(row.account, row.name))))),
-      el('label.field', 'Statement', el('textarea', {
+      el('label.field', 'PartiQL', el('textarea', {
         name: 'statement',
         value: statement,
-        rows: 2,
+        rows: 1,
         required: true,
         spellcheck: false,
         autocapitalize: 'off',
@@ -79,22 +122,75 @@ class Explorer extends Component {
       el('button.primary', { title: 'Ctrl+Enter' }, 'Run'));
   }
 
+  results(description, error) {
+    const { account, name } = this.props;
+    const { runs, outcome } = this.state;
+    const url = urlQuery();
+    const statement = url.get('statement');
+    if (description?.TableStatus === 'CREATING') return el('.card', empty('The table is being created'));
+    if (statement && mayEdit() && isWrite(statement)) {
+      return el('.card', empty('This statement has not run', 'A link never changes items. Read the statement, and choose Run.'));
+    }
+    const needsSchema = !statement && (url.has('stream') || writeFields(readFields(url)).size > 0);
+    if (needsSchema && !description) return el('.card', error ? empty(error) : loading());
+    if (needsSchema && url.has('stream')) {
+      return description.StreamSpecification?.StreamEnabled
+        ? h(StreamView, { key: description.LatestStreamArn, account, description })
+        : el('.card', empty('This table has no stream'));
+    }
+    const query = {
+      account,
+      ...(needsSchema ? queryByKey(description, readFields(url)) : { statement: statement || `SELECT * FROM "${name}"` }),
+    };
+    // A new key replaces the results of the run before.
+    return h(Results, {
+      key: JSON.stringify([runs, query]),
+      query,
+      outcome,
+      ...readDisplay(url),
+      onDisplay: (change) => this.display(change),
+      onImported: () => this.refresh(''),
+    });
+  }
+
+  streamLink(description) {
+    if (urlQuery().has('stream')) return el('a.button', { href: hashOf(this.props) }, 'Show items');
+    return description?.StreamSpecification?.StreamEnabled
+      && el('a.button', { href: `${hashOf(this.props)}?stream` }, 'Watch stream');
+  }
+
   render() {
-    const { account, name, fields, query, page, view } = this.state;
+    const { account, name } = this.props;
+    const { data, error } = use(`table:${account}:${name}`);
     const description = describe(account, name);
-    return el('.stack',
-      card('Find items with PartiQL or by key', createTableButton() || 'Read-only. Each read is audited, without its values.',
-        this.statementForm(),
+    return el('.explorer',
+      el('section.card', { 'aria-label': 'Query' },
+        el('.toolbar',
+          this.statementForm(),
+          el('.actions',
+            this.streamLink(description),
+            description && changeTableButton(account, description, data.settings),
+            createTableButton() || el('span.caption', 'Read-only. Reads are audited.'))),
         description && h(QueryForm, {
           description,
-          fields,
-          onChange: (changed) => this.setState({ fields: changed }),
-          run: (byKey) => this.run({ query: { account, ...byKey } }),
+          fields: this.state.fields,
+          onChange: (fields) => this.setState({ fields }),
+          run: () => this.run(writeFields(this.state.fields)),
         })),
-      description?.TableStatus === 'CREATING'
-        ? el('.card', empty('The table is being created'))
-        // Each run has a new query object, and so replaces the results of the run before.
-        : h(Results, { key: query, query, page, view, onDisplay: (change) => this.display(change) }));
+      data?.description.TableStatus === 'DELETING'
+        ? el('.card', empty('The table is being deleted'))
+        : this.results(description, error));
+  }
+}
+
+/** Puts a table into the URL, so that the page stays with it when other tables are created. */
+class FirstTable extends Component {
+  componentDidMount() {
+    location.replace(hashOf(this.props.table, urlQuery()));
+  }
+
+  render() {
+    return loading();
   }
 }
 
@@ -106,9 +202,9 @@ export function ItemsPage({ account, name }) {
   // Signing out removes the explorer, and with it the items that it has read.
   if (!currentUser()) return el('.card.narrow', h(SignIn, { cancel: null, title: 'Sign in to read items' }));
   return withData('tables', (tables) => {
-    const initial = name ? { account, name } : tables[0];
-    return initial
-      ? h(Explorer, { tables, initial })
+    if (name) return h(Explorer, { tables, account, name });
+    return tables.length > 0
+      ? h(FirstTable, { table: tables[0] })
       : el('.card', empty('No tables yet', createTableButton() || 'Create one with an AWS SDK or aws dynamodb create-table.'));
   });
 }

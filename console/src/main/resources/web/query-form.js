@@ -9,10 +9,13 @@ import { el } from './ui.js';
  */
 
 /** @type {KeyFields} */
-export const NO_KEYS = { index: '', comparisons: {}, descending: false };
+const NO_KEYS = { index: '', comparisons: {}, descending: false };
 
 const ANY_VALUE = { operator: '=', value: '', upper: '' };
 const OPERATORS = ['=', '<', '<=', '>', '>=', 'between', 'begins with'];
+
+/** A key with several attributes has up to four of each role. */
+const MAX_KEY_ATTRIBUTES = 8;
 
 const quoted = (name) => `"${name.replaceAll('"', '""')}"`;
 const indexesOf = (description) => [...description.GlobalSecondaryIndexes ?? [], ...description.LocalSecondaryIndexes ?? []];
@@ -22,29 +25,61 @@ function condition(name, operator) {
   return `${quoted(name)} ${operator === 'between' ? 'BETWEEN ? AND ?' : `${operator} ?`}`;
 }
 
+const keysOf = (description, index) => (indexesOf(description).find((each) => each.IndexName === index) ?? description).KeySchema;
+
+/**
+ * Reads the fields from the query of a URL, such as index=ByDay&key0=Ada&op1=between&key1=1&to1=9.
+ * @type {(url: URLSearchParams) => KeyFields}
+ */
+export const readFields = (url) => ({
+  index: url.get('index') ?? '',
+  descending: url.has('descending'),
+  comparisons: Array.from({ length: MAX_KEY_ATTRIBUTES }, (_, place) => ({
+    operator: OPERATORS.find((each) => each === url.get(`op${place}`)) ?? '=',
+    value: url.get(`key${place}`) ?? '',
+    upper: url.get(`to${place}`) ?? '',
+  })),
+});
+
+/** @type {(fields: KeyFields) => URLSearchParams} */
+export const writeFields = ({ index, comparisons, descending }) => new URLSearchParams([
+  ['index', index],
+  ...Object.entries(comparisons).filter(([, { value }]) => value).flatMap(([place, { operator, value, upper }]) => [
+    [`op${place}`, operator === '=' ? '' : operator], [`key${place}`, value], [`to${place}`, operator === 'between' ? upper : ''],
+  ]),
+  ['descending', descending ? 'true' : ''],
+].filter(([, value]) => value));
+
+/** @type {(description: any, fields: KeyFields) => {statement: string, parameters: object[]}} */
+export function queryByKey(description, { index, comparisons, descending }) {
+  const keys = keysOf(description, index);
+  const sortKey = keys.find((key) => key.KeyType === 'RANGE');
+  const given = keys.map((key, place) => ({ name: key.AttributeName, ...comparisons[place] })).filter(({ value }) => value);
+  const statement = [
+    `SELECT * FROM ${[description.TableName, index].filter(Boolean).map(quoted).join('.')}`,
+    given.length > 0 && `WHERE ${given.map(({ name, operator }) => condition(name, operator)).join(' AND ')}`,
+    descending && sortKey && `ORDER BY ${quoted(sortKey.AttributeName)} DESC`,
+  ].filter(Boolean).join(' ');
+  const parameters = given.flatMap(({ name, operator, value, upper }) =>
+    (operator === 'between' ? [value, upper] : [value]).map((each) => ({ [typeOf(description, name)]: each })));
+  return { statement, parameters };
+}
+
 /**
  * @param {object} props
  * @param {any} props.description
  * @param {KeyFields} props.fields
  * @param {(fields: KeyFields) => void} props.onChange
- * @param {(query: {statement: string, parameters: object[]}) => void} props.run
+ * @param {() => void} props.run
  */
 export function QueryForm({ description, fields, onChange, run }) {
   const { index, comparisons, descending } = fields;
-  const keys = (indexesOf(description).find((each) => each.IndexName === index) ?? description).KeySchema;
+  const keys = keysOf(description, index);
   const sortKey = keys.find((key) => key.KeyType === 'RANGE');
 
   function submit(event) {
     event.preventDefault();
-    const given = keys.map((key, place) => ({ name: key.AttributeName, ...comparisons[place] })).filter(({ value }) => value);
-    const statement = [
-      `SELECT * FROM ${[description.TableName, index].filter(Boolean).map(quoted).join('.')}`,
-      given.length > 0 && `WHERE ${given.map(({ name, operator }) => condition(name, operator)).join(' AND ')}`,
-      descending && `ORDER BY ${quoted(sortKey.AttributeName)} DESC`,
-    ].filter(Boolean).join(' ');
-    const parameters = given.flatMap(({ name, operator, value, upper }) =>
-      (operator === 'between' ? [value, upper] : [value]).map((each) => ({ [typeOf(description, name)]: each })));
-    run({ statement, parameters });
+    run();
   }
 
   function keyFields({ AttributeName: name, KeyType: role }, place) {
@@ -72,7 +107,10 @@ export function QueryForm({ description, fields, onChange, run }) {
   const choose = (event) => onChange({ ...NO_KEYS, index: event.target.value });
   return el('form.keys', { onSubmit: submit },
     el('label.field', 'Index', el('select', { name: 'index', value: index, onChange: choose },
-      el('option', { value: '' }, 'None'), indexesOf(description).map((each) => el('option', each.IndexName)))),
+      el('option', { value: '' }, 'None'), indexesOf(description).map(({ IndexName: value, IndexStatus: state }) =>
+        (['CREATING', 'DELETING'].includes(state)
+          ? el('option', { value, disabled: true }, `${value} (${state.toLowerCase()})`)
+          : el('option', { value }, value))))),
     keys.map(keyFields),
     sortKey && el('label.check', el('input', { type: 'checkbox', name: 'descending', checked: descending, onChange: order }), 'Descending'),
     el('button.primary', 'Query'));

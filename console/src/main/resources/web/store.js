@@ -3,8 +3,6 @@
 import { Traffic } from './traffic.js';
 
 const SESSION_KEY = 'stillpoint.session';
-const HISTORY_KEY = 'stillpoint.history';
-const MAX_HISTORY_STATES = 100;
 const READ_TIMEOUT_MILLIS = 15_000;
 const ACTION_TIMEOUT_MILLIS = 120_000;
 const NOT_RESPONDING = 'The server is not responding.';
@@ -79,9 +77,12 @@ export async function post(path, body = {}) {
   }
 }
 
-/** Reads one page of a PartiQL SELECT. */
-export const select = (query) =>
-  call('items', { method: 'POST', body: JSON.stringify(query) }, ACTION_TIMEOUT_MILLIS, NOT_RESPONDING);
+/** Sends one of many requests about items. Unlike an action, it has no resource read again. */
+export const ask = (path, body, unreachable = NOT_RESPONDING) =>
+  call(path, { method: 'POST', body: JSON.stringify(body) }, ACTION_TIMEOUT_MILLIS, unreachable);
+
+/** Reads a resource once. */
+export const get = (name) => call(name, {}, READ_TIMEOUT_MILLIS, NOT_RESPONDING);
 
 /** Uploads a jar in parts, reporting the fraction sent, and returns the upload's ID. */
 export async function upload(file, onProgress) {
@@ -96,7 +97,7 @@ export async function upload(file, onProgress) {
 
 async function read(name) {
   const resource = resources[name];
-  const pending = call(name, {}, READ_TIMEOUT_MILLIS, NOT_RESPONDING);
+  const pending = get(name);
   resource.pending = pending;
   /** @type {Resource} */
   const outcome = await pending.then((data) => ({ data, error: null }), (error) => ({ error: error.message }));
@@ -123,6 +124,8 @@ export function onChange(listener) {
   changed = listener;
 }
 
+export const redraw = () => changed();
+
 export const currentUser = () => resources.session.data?.user;
 
 /** Returns whether to offer an action that needs permissions. A visitor is asked to sign in when choosing it. */
@@ -139,20 +142,7 @@ export function toggleExactTimes() {
   changed();
 }
 
-const savedStates = () => JSON.parse(sessionStorage.getItem(HISTORY_KEY) ?? '{}');
-
-/** Returns what this session has saved for the current entry of the browser's history, if anything. */
-export const historyState = () => savedStates()[history.state];
-
-/** The entry itself gets only an ID, because a page cannot erase the history when its user signs out. */
-export function saveHistoryState(state) {
-  if (!history.state) history.replaceState(crypto.getRandomValues(new Uint32Array(2)).join('-'), '');
-  const latest = Object.entries({ ...savedStates(), [history.state]: state }).slice(-MAX_HISTORY_STATES);
-  sessionStorage.setItem(HISTORY_KEY, JSON.stringify(Object.fromEntries(latest)));
-}
-
 export async function signIn(token) {
-  sessionStorage.removeItem(HISTORY_KEY);
   sessionStorage.setItem(SESSION_KEY, (await post('sign-in', { token })).secret);
   await read('session');
 }
@@ -161,7 +151,6 @@ export async function signOut() {
   // Forget the session even if the server is unreachable.
   await Promise.allSettled([post('sign-out')]);
   sessionStorage.removeItem(SESSION_KEY);
-  sessionStorage.removeItem(HISTORY_KEY);
   await read('session');
 }
 

@@ -8,6 +8,7 @@ import { recentJobs } from './jobs.js';
 import { migrationsOf } from './migrations.js';
 import { backUpButton, exportButton, verifyTableButton } from './recovery-dialogs.js';
 import { resources, use } from './store.js';
+import { changeTableButton } from './table-dialogs.js';
 import { triggersOf } from './triggers.js';
 import { badge, caption, card, chip, el, empty, facts, notice, table, tile, when, withData } from './ui.js';
 
@@ -86,6 +87,7 @@ function summary(account, name, { description, settings, traffic }) {
       el('div', badge(description.TableStatus), ' ', el('span.caption', 'Rates cover only this server')),
       isServing(description.TableStatus) && el('.actions',
         resources.session.data.itemExplorer && el('a.button', { href: `#items/${account}/${name}` }, 'Explore items'),
+        changeTableButton(account, description, settings),
         moveButton(tables),
         exportButton(account, name),
         verifyTableButton(account, name, settings.recoveryDays > 0),

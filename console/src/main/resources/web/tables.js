@@ -1,8 +1,8 @@
 import { canMove, moveButton } from './dialogs.js';
 import * as format from './format.js';
-import { createTableButton } from './item-dialogs.js';
 import { resetButton } from './requests.js';
 import { resources } from './store.js';
+import { createTableButton } from './table-dialogs.js';
 import { Component, badge, card, chip, el, empty, paged, problem, search, table, tableLink, withData } from './ui.js';
 
 const PAGE_SIZE = 50;

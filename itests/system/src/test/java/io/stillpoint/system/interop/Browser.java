@@ -153,11 +153,11 @@ final class Browser implements AutoCloseable {
     driver.get(address.toString());
   }
 
-  /** Clicks the last button or link with a label, which is the dialog's if one is open. */
+  /** Clicks the last button, link or box with a label, which is the dialog's if one is open. */
   void click(String label) throws Exception {
     By target =
         By.xpath(
-            "(//*[self::button or self::a][.='%s' or @aria-label='%s'])[last()]"
+            "(//*[self::button or self::a or self::input][.='%s' or @aria-label='%s'])[last()]"
                 .formatted(label, label));
     await(
         "'" + label + "' can be clicked",
@@ -185,6 +185,25 @@ final class Browser implements AutoCloseable {
         () -> {
           driver.findElement(By.cssSelector("[type=file]")).sendKeys(file.toString());
           return true;
+        });
+  }
+
+  /** Saves all later downloads in a folder. */
+  void downloadTo(Path folder) {
+    driver.executeCdpCommand(
+        "Browser.setDownloadBehavior",
+        Map.of("behavior", "allow", "downloadPath", folder.toString()));
+  }
+
+  /** Chooses the option with a text. */
+  void select(String name, String option) throws Exception {
+    By target = By.xpath("//select[@name='%s']/option[.='%s']".formatted(name, option));
+    await(
+        "'" + option + "' can be chosen",
+        () -> {
+          WebElement found = driver.findElement(target);
+          found.click();
+          return found.isSelected();
         });
   }
 

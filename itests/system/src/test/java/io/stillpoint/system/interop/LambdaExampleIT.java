@@ -81,7 +81,8 @@ class LambdaExampleIT {
     browser.keys("first");
     browser.press("Add");
     browser.awaitText("first .*Items 1 to 1 ");
-    browser.press("Delete item 1");
+    browser.click("Select item 1");
+    browser.press("Delete 1 item");
     browser.awaitElement("dialog pre");
     browser.run("document.querySelector('dialog .danger').click()");
     browser.awaitText("No item matches");
