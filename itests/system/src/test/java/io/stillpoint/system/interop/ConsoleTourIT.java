@@ -35,7 +35,7 @@ class ConsoleTourIT {
   private static final String LINKS =
       "return [...document.querySelectorAll('a[href^=\"#\"]')].map((link) => link.hash)";
   private static final String BUTTONS =
-      "[...document.querySelectorAll('main button[type=button]:enabled')]";
+      "[...document.querySelectorAll('main button[type=button]:enabled:not(.quiet)')]";
   private static final String OVERFLOWING =
       """
       return [...document.querySelectorAll('html, dialog, .card:not(:has(.chart))')]
@@ -189,9 +189,7 @@ class ConsoleTourIT {
     for (String page : List.of(ORDERS, "#tables", "#backups", "#jobs", "#instances", "#plugins")) {
       visit(page);
       assertEquals(
-          List.of("Exact times"),
-          browser.texts("return " + BUTTONS + ".map((each) => each.innerText)"),
-          page);
+          List.of(), browser.texts("return " + BUTTONS + ".map((each) => each.innerText)"), page);
     }
   }
 

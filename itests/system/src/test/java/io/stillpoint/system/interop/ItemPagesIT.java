@@ -80,6 +80,19 @@ class ItemPagesIT {
 
   @Test
   @Tag("browser")
+  void listsRequestsOfClientsWithTheirErrors() throws Exception {
+    client.send("GetItem", "{\"TableName\":\"Orders\",\"Key\":{\"<b>\":{\"S\":\"a\"}}}");
+    browser.click("Monitor");
+    browser.click("Requests");
+    browser.awaitText("Duration .{1,12} GetItem Orders ValidationException: \\w.* PutItem \\w+ OK");
+    assertFalse(browser.text().contains("ExecuteStatement"), "the console's own request");
+    browser.screenshots("requests");
+    browser.run("document.querySelector('[type=checkbox]').click()");
+    browser.awaitText("^(?!.* OK ).*ValidationException");
+  }
+
+  @Test
+  @Tag("browser")
   void editsNestedItemByKeyboardAndKeepsPageAndFocus() throws Exception {
     browser.press("Table");
     // The stops are JSON, two boxes, Open, Edit, Previous and Next.

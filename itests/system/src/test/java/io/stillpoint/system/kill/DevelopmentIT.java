@@ -194,7 +194,8 @@ class DevelopmentIT {
       sdk.updateTable(
           table ->
               table.tableName("Orders").sseSpecification(encryption -> encryption.enabled(true)));
-      server.command("trigger:create Orders --url " + function.url() + "; dev:reset");
+      server.command("trigger:create Orders --url " + function.url());
+      assertTrue(post("dev/reset", Map.of()).has("output"));
       assertEquals(seeded, onlyItem(sdk, "Orders"));
       sdk.executeStatement(update -> update.statement("UPDATE Orders SET n = 5 WHERE id = 'a'"));
       await("the trigger", () -> function.processed.contains(5L));
