@@ -61,7 +61,8 @@ public final class TableImport extends JobCommand {
   @Option(
       names = "--delimiter",
       paramLabel = "CHAR",
-      description = "The CSV delimiter (default: a comma).")
+      description =
+          "The CSV delimiter (default: a comma, or else a semicolon, tab or | in the header).")
   Character delimiter = ',';
 
   @Option(
