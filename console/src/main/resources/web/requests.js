@@ -2,6 +2,7 @@
 
 import { Form, SignIn, showOutput } from './dialogs.js';
 import * as format from './format.js';
+import { mayEdit } from './item-dialogs.js';
 import { currentUser, post, resources, showDialog } from './store.js';
 import { Component, badge, button, card, chip, el, empty, h, paged, problem, table, when, withData } from './ui.js';
 
@@ -11,7 +12,7 @@ export function resetButton() {
   const submit = async () => showOutput('The server was reset', (await post('dev/reset')).output);
   const form = { title: 'Reset this server?', action: 'Delete all tables', danger: true, submit };
   const ask = () => showDialog(h(Form, form, el('p', 'All tables are deleted, and the seed is loaded again.')));
-  return resources.session.data.development && resources.session.data.mayEdit && button('Reset', ask, 'destructive');
+  return resources.session.data.development && mayEdit() && button('Reset', ask, 'destructive');
 }
 
 const list = (requests) => (requests.length === 0 ? empty('No requests yet', 'Those of the console are not listed.')

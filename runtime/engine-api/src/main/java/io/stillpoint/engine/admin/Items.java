@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Reads and edits items for a signed-in operator of the web console (OPS-14, DEV-2). The caller
- * checks the operator's permissions.
+ * Reads and edits items and tables for an operator of the web console or the shell (OPS-14, DEV-2).
+ * The caller checks the operator's permissions.
  *
  * <p>Each call passes the same admission and quotas as a client's, and is audited with its table
  * but without values. Keys and items are DynamoDB JSON. Methods block and throw {@link

@@ -59,6 +59,11 @@ public record Caller(
     return new Caller(verifiedAccount, host, verified, address, peer);
   }
 
+  /** Returns whether the request came from within the server, as those of the console do. */
+  public boolean isInternal() {
+    return peer.equals(Peer.NONE);
+  }
+
   /** Returns the principal's name, or an empty string if there is none. */
   public String name() {
     return principal == null ? "" : principal.name();

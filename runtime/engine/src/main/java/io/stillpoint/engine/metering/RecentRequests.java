@@ -32,7 +32,7 @@ final class RecentRequests {
       @Nullable ServiceException failure,
       long nanos) {
     // The console's own requests would displace those of the application.
-    if (caller.peer().equals(Caller.Peer.NONE)) {
+    if (caller.isInternal()) {
       return;
     }
     List<TableRef> tables = call == null ? List.of() : call.resources();

@@ -80,7 +80,7 @@ public record ExecuteStatementOperation(DataPlane engine, TableAccess access, St
     private void rejectMultiAttributeIndex(TableDefinition table) {
       String name = ((Statement.Select) statement.syntax()).index();
       if (name != null
-          && !caller.peer().equals(Caller.Peer.NONE)
+          && !caller.isInternal()
           && table.index(name).filter(index -> index.key().isMultiAttribute()).isPresent()) {
         throw ServiceException.validation(
             "PartiQL cannot read the index "
