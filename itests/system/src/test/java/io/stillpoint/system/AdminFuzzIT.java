@@ -55,6 +55,8 @@ class AdminFuzzIT {
               routes("/api/items/", "open add replace delete create-table delete-table"),
               routes(
                   "/api/items/", "execute import update-table update-ttl open-stream read-stream"),
+              routes("/api/", "snapshots recent-requests dev/reset"),
+              routes("/api/recovery/", "snapshot:export snapshot:close"),
               routes("/api/swaps/", "dry-run start abort back finish"),
               routes("/api/plugins/", "upload upload/ inspect install update start stop uninstall"),
               routes("/api/plugins/", "rollback lift"),

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
  * checks the output that it shows. Only the port is changed.
  */
 @Tag("OPS-1")
-@Tag("SNAP-1")
 class ReadmeIT {
   private static final String INDENT = "    ";
   private static final String PROMPT = INDENT + "$ ";
