@@ -60,7 +60,7 @@ public final class GogoSyntax {
   private static String unquote(MatchResult part) {
     String doubleQuoted = part.group(1);
     return doubleQuoted != null
-        ? doubleQuoted.replaceAll("\\\\(.)", "$1")
+        ? doubleQuoted.replaceAll("\\\\([\"\\\\$])", "$1")
         : Stream.of(2, 3, 4).map(part::group).filter(Objects::nonNull).findFirst().orElseThrow();
   }
 }

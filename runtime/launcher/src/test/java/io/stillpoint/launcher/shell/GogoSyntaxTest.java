@@ -44,6 +44,13 @@ public class GogoSyntaxTest {
     }
   }
 
+  @Test
+  void keepsBackslashThatEscapesNothing() throws Exception {
+    assertEquals(
+        List.of(List.of("echo", "'C:\\new' \" \\ $")),
+        GogoSyntax.split("echo \"'C:\\new' \\\" \\\\ \\$\""));
+  }
+
   private static String randomWord(Random random) {
     return random
         .ints(random.nextInt(1, 9), 0, CHARACTERS.length())
