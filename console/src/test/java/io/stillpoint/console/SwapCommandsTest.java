@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -145,6 +146,14 @@ class SwapCommandsTest {
     settlingIn(State.CUT_OVER).assertFails("swap:start Music --to pg --finish");
     settlingIn(State.MOVING).assertFails("swap:start Music --to local --finish");
     assertEquals(List.of(), requests);
+  }
+
+  @Test
+  void keepsOldCopyIfSwapBackBeganWhileWaitingForOtherSwaps() {
+    Iterator<State> states = List.of(State.CUT_OVER, State.MOVING).iterator();
+    TestShell.Answer await = arguments -> swap(states.next(), null, Progress.NONE);
+    shell(Map.of("begin", List.of(MOVING), "await", await))
+        .assertFails("swap:start Music --to local --finish");
   }
 
   @Test

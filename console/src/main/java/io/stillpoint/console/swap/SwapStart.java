@@ -124,6 +124,8 @@ public final class SwapStart extends ShellCommand {
 
   /** Deletes no old copy until every table is on the target, in the swap that has just started. */
   private List<SwapSummary> finishAfterCutover(Swaps swaps, List<SwapSummary> started) {
+    await(swaps, started);
+    // An operator may have moved one table back while this command waited for another.
     List<SwapSummary> settled = await(swaps, started);
     Set<String> ids = started.stream().map(SwapSummary::id).collect(toSet());
     if (!settled.stream().allMatch(swap -> ids.contains(swap.id()) && hasMoved(swap))) {
