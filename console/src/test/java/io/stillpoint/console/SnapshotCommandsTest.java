@@ -126,6 +126,13 @@ class SnapshotCommandsTest {
   }
 
   @Test
+  void defaultFileCannotLeaveItsFolder() {
+    TestShell shell = new TestShell(TestShell.stub(FileExports.class, Map.of()));
+    shell.assertFails("snapshot:export Music --account ../../etc/x");
+    shell.assertFails("snapshot:export ../Music");
+  }
+
+  @Test
   void closesSnapshotById() {
     TestShell.Answer close = arguments -> requests.add(arguments[0]);
     assertEquals("Closed snapshot 3.", shell(Map.of("close", close)).run("snapshot:close 3"));

@@ -125,11 +125,11 @@ public final class SnapshotExport extends ShellCommand {
   }
 
   private Path defaultFile() {
-    Path folder = Path.of(context.getProperty("stillpoint.data"), "exports").toAbsolutePath();
-    // A remote operator chooses the name, which must not lead out of the folder.
-    if (!table.matches("[\\w.-]+")) {
+    // A remote operator chooses both names, which must not lead out of the folder.
+    if (!table.matches("[\\w.-]+") || !account.id().matches("\\d{12}")) {
       throw AdminException.tableNotFound(account.id(), table);
     }
+    Path folder = Path.of(context.getProperty("stillpoint.data"), "exports").toAbsolutePath();
     try {
       Files.createDirectories(folder);
     } catch (IOException e) {
