@@ -21,9 +21,10 @@ final class CommandLines {
   /** Starts a command substitution inside a quoted string. */
   private static final String SUBSTITUTION = "$(";
 
-  /** Text in single quotes, an escaped character, or text in double quotes as group 1. */
+  /** A comment, single-quoted text, an escaped character, or double-quoted text as group 1. */
   private static final Pattern QUOTED =
-      Pattern.compile("(?s)'[^']*+'|\\\\.|\"((?:[^\"\\\\]++|\\\\.)*+)\"");
+      Pattern.compile(
+          "(?s)(?<![^\\s;])(?:#|//)[^\\n]*+|'[^']*+'|\\\\.|\"((?:[^\"\\\\]++|\\\\.)*+)\"");
 
   private CommandLines() {}
 
@@ -33,7 +34,7 @@ final class CommandLines {
    * @throws CommandException if the line has a syntax error or an unsupported operator
    */
   static List<String> split(String line) {
-    Program program = parse(keepBraces(line));
+    Program program = parse(keepQuotedText(line));
     validate(program);
     List<String> commands = new ArrayList<>();
     for (Executable part : program.tokens()) {
@@ -45,16 +46,16 @@ final class CommandLines {
   }
 
   /**
-   * Puts double-quoted text with a brace in single quotes, unless it has a substitution. Gogo would
-   * expand the braces of an item or of JSON, and turn <code>"{a,b}"</code> into {@code "a b"}.
+   * Puts double-quoted text in single quotes, unless it has a substitution. Gogo would turn <code>
+   * "{a,b}"</code> into {@code "a b"}, and {@code "a$b"} into {@code "a"}.
    */
-  private static String keepBraces(String line) {
+  private static String keepQuotedText(String line) {
     return QUOTED.matcher(line).replaceAll(quoted -> Matcher.quoteReplacement(requote(quoted)));
   }
 
   private static String requote(MatchResult quoted) {
     String text = quoted.group(1);
-    if (text == null || !text.contains("{") || text.contains("${") || text.contains(SUBSTITUTION)) {
+    if (text == null || text.contains("${") || text.contains(SUBSTITUTION)) {
       return quoted.group();
     }
     return "'" + text.replaceAll("\\\\([\"\\\\$])", "$1").replace("'", "'\\''") + "'";

@@ -81,6 +81,20 @@ class CommandRunnerTest {
     assertEquals("said {'a;': '$5', \"b\": <<1,2>>} \\\nsaid \"{1,2}\"\n", out());
   }
 
+  /** Gogo would drop $b from the name of an attribute, and so change another attribute. */
+  @ParameterizedTest
+  @ValueSource(strings = {"SET \"a$b\" = 1", "SET \"p%\" = 1", "SET \"it's\" = 1", "'C:\\new'", ""})
+  void keepsTextInDoubleQuotes(String text) {
+    assertEquals(0, runner.run("t:say \"" + text.replace("\"", "\\\"") + "\""), err());
+    assertEquals(("said " + text).strip() + "\n", out());
+  }
+
+  @Test
+  void ignoresQuotesInComments() {
+    assertEquals(0, runner.run("# don't\nt:say \"{'a':1,'b':2}\"\nt:say \"a #b\""), err());
+    assertEquals("said {'a':1,'b':2}\nsaid a #b\n", out());
+  }
+
   @Test
   void stopsAtFirstFailure() {
     assertEquals(1, runner.run("t:say a; t:fail; t:say b"));
