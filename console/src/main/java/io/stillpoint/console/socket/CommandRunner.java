@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.function.UnaryOperator;
 import org.apache.felix.gogo.runtime.CommandNotFoundException;
+import org.apache.felix.gogo.runtime.SyntaxError;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Converter;
@@ -85,6 +86,14 @@ final class CommandRunner implements AutoCloseable {
       if (t instanceof InterruptedException) {
         err.println("Interrupted: the shell disconnected or the server is stopping.");
         return CommandException.FAILED;
+      }
+      if (t instanceof SyntaxError) {
+        // Not logged, because the message quotes an argument.
+        err.println(
+            "Syntax error: "
+                + SecretMask.maskText(String.valueOf(t.getMessage()))
+                + "\nPut the argument in single quotes.");
+        return CommandException.USAGE;
       }
       if (t instanceof CommandNotFoundException) {
         err.println(

@@ -95,6 +95,13 @@ class CommandRunnerTest {
     assertEquals("said {'a':1,'b':2}\nsaid a #b\n", out());
   }
 
+  /** Gogo finds this error only during evaluation, and its message quotes the word. */
+  @Test
+  void keepsWordWithPercentSignOutOfLog() {
+    assertEquals(2, runner.run("t:say postgres://app:hunter%402@db/tables"));
+    assertFalse(err().contains("hunter") || err().contains("stillpoint.log"), err());
+  }
+
   @Test
   void stopsAtFirstFailure() {
     assertEquals(1, runner.run("t:say a; t:fail; t:say b"));
