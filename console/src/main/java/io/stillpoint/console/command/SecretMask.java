@@ -17,7 +17,7 @@ public final class SecretMask {
   private static final Pattern OPTION = Pattern.compile("--[\\w-]++");
   private static final Pattern ASSIGNMENT = Pattern.compile("(?<![\\w-])[\\w-]++=");
   private static final Pattern SECRET_NAME =
-      Pattern.compile("(?i)secret|password|token|credential|encryptionKey|signature");
+      Pattern.compile("(?i)secret|password|passwd|pwd|token|credential|encryptionKey|signature");
 
   /** From the first {@code ://} to the last {@code @}. The atomic group tries no later start. */
   private static final Pattern USER_PART = Pattern.compile("(?s)(?>.*?://)(.+)@");

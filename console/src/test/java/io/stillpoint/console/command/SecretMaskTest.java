@@ -27,6 +27,11 @@ class SecretMaskTest {
   }
 
   @Test
+  void masksShortNamesOfPassword() {
+    assertEquals("pwd=*** passwd=***", SecretMask.maskArguments("pwd=a", "passwd=b"));
+  }
+
+  @Test
   void masksArgumentsThatContainSpaces() {
     assertEquals(
         "--token *** password=*** x://***@host",
