@@ -55,6 +55,9 @@ record Invocation(
 
   private static final List<String> UNSCOPED_COMMANDS = List.of("recover", "top");
 
+  /** Asks about a command of the server, or a group of them, and not about the launcher. */
+  private static final String SHELL_HELP = "help (?!-|(start|stop|shell|exec|cache-classes)\\b).+";
+
   enum Verb {
     START,
     STOP,
@@ -91,6 +94,7 @@ record Invocation(
         || words.get(0).matches("[\\w+:]+://.*")
         || !(exec
             || words.get(0).contains(":")
+            || String.join(" ", words).matches(SHELL_HELP)
             || UNSCOPED_COMMANDS.contains(words.get(0).split(" ", 2)[0]))) {
       return LauncherOptions.parse(args);
     }

@@ -45,6 +45,9 @@ class InvocationTest {
     assertCommand("table:list", "table:list");
     assertCommand("table:list", "exec", "table:list");
     assertCommand("help", "exec", "help");
+    assertCommand("help swap", "help", "swap", "--data", "d");
+    assertCommand("help swap", "help swap");
+    assertCommand("help table:list", "help", "table:list");
     assertCommand("table:list --json", "table:list --json");
     assertCommand("table:list --json", "table:list", "--json");
     assertCommand("table:describe 'two words'", "table:describe", "two words");
@@ -89,7 +92,8 @@ class InvocationTest {
   @Test
   void prefersHelpAndVersion() throws Exception {
     assertEquals(Verb.HELP, Invocation.parse("start", "--help", "--nonsense").verb());
-    assertEquals(Verb.HELP, Invocation.parse("help", "table:list").verb());
+    assertEquals(Verb.HELP, Invocation.parse("help", "--data", "d").verb());
+    assertEquals(Verb.HELP, Invocation.parse("help", "start").verb());
     assertEquals(
         "help", Invocation.parse("exec", "help").command(), "exec help runs on the server");
     assertEquals(Verb.HELP, Invocation.parse("exec", "-h").verb());
