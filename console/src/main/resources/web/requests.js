@@ -10,9 +10,10 @@ const PAGE_SIZE = 25;
 
 export function resetButton() {
   const submit = async () => showOutput('The server was reset', (await post('dev/reset')).output);
-  const form = { title: 'Reset this server?', action: 'Delete all tables', danger: true, submit };
-  const ask = () => showDialog(h(Form, form, el('p', 'All tables are deleted, and the seed is loaded again.')));
-  return resources.session.data.development && mayEdit() && button('Reset', ask, 'destructive');
+  const form = { title: 'Reset this server?', action: 'Delete tables', danger: true, submit };
+  const ask = () => showDialog(h(Form, form, el('p', 'All tables on the instance ', chip('local'),
+    ' are deleted, and the seed is loaded again. Tables on other instances stay as they are.')));
+  return resources.session.data.development && resources.session.data.mayEdit && button('Reset server', ask, 'destructive');
 }
 
 const list = (requests) => (requests.length === 0 ? empty('No requests yet', 'Those of the console are not listed.')
