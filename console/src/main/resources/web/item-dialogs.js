@@ -103,7 +103,8 @@ export const showDuplicate = (table, result) => showDeferred('Duplicate item: gi
 export function showDelete(table, results) {
   const keyText = (item) => excerpt(literal({ M: keyOf(table.description, (name) => item[name]) }));
   const naming = (item) => (error) => Promise.reject(new Error(`${keyText(item)}: ${error.message}`));
-  showDeferred(results.length === 1 ? 'Delete this item?' : `Delete these ${results.length} items?`, async (title) => {
+  const what = results.length === 1 ? 'this item' : `these ${results.length} items`;
+  showDeferred(`Delete ${what} from ${table.description.TableName}?`, async (title) => {
     const remaining = [];
     for (const result of results) remaining.push({ result, ...await reread(table, result).catch(naming(result)) });
     async function submit() {

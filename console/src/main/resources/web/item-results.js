@@ -179,8 +179,10 @@ export class Results extends Component {
     const description = source && describe(account, source);
     const keys = description ? description.KeySchema.map((key) => key.AttributeName) : [];
     const table = mayEdit() && description ? { account, description, onChanged: this.showChange } : undefined;
+    // A statement can read another table than the chosen one, and the buttons act on that table.
+    const title = `Results${parameters ? ' of the query by key' : ''}${source ? ` from ${source}` : ''}`;
     return el('section.card.results',
-      el('header', el('h2', parameters ? 'Results of the query by key' : 'Results'), el('.aside', this.tools(keys, table))),
+      el('header', el('h2', title), el('.aside', this.tools(keys, table))),
       error && notice('bad', format.visible(error)),
       reading && reading.requests > 0 && el('.pager.toolbar',
         el('span.caption', { role: 'status' },
