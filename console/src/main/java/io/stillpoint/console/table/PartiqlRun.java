@@ -86,7 +86,8 @@ public final class PartiqlRun extends ItemCommand {
         isReadOnly() || !items.isEmpty() ? Formats.count(items.size(), "item") + "." : "Done.");
     if (page.has("NextToken")) {
       lines.add(
-          "There may be more. Repeat the command with --next " + page.path("NextToken").asText());
+          "Only one page was read, so there may be more. Raise --limit, or continue with --next "
+              + page.path("NextToken").asText());
     }
     return lines.toString();
   }

@@ -390,6 +390,7 @@ class AdminIT {
     String read = "SELECT * FROM Paged";
     List<String> first = admin.shell("partiql:run", read, "--limit=1").lines().toList();
     assertEquals(rich.formatted("\\u001b[2J\\u000a\\u009b\\u202e"), first.get(0));
+    assertContains(first.get(2), "there may be more. Raise --limit");
     assertEquals(
         "{'n': 2, 'pk': 'it''s'}\n1 item.",
         admin.shell("partiql:run", read, "--next", first.get(2).replaceFirst(".* ", "")));
