@@ -250,6 +250,7 @@ class ItemPagesIT {
 
     browser.click("Select all items of this page");
     browser.click("Delete 2 items");
+    browser.awaitText("Results from Pairs.*Delete these 2 items from Pairs");
     browser.awaitElement("dialog pre");
     put("Pairs", "a", "'n':{'N':'8'}");
     browser.click("Delete");
