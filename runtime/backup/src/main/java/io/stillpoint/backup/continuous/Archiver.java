@@ -380,7 +380,7 @@ final class Archiver implements TablePoller.Task {
     starting = first;
     long nextChunk =
         archive.branchedAt() != null ? seen.checkpoint().nextChunk() : seen.head().next();
-    if (commit(seen.checkpoint(), nextChunk, first)) {
+    if (commit(seen, nextChunk, first)) {
       published = archive;
       LOG.info("Started the archive {} for point-in-time recovery", archive.folder());
     } else if (earlier.isEmpty()) {
@@ -456,7 +456,18 @@ final class Archiver implements TablePoller.Task {
     }
   }
 
-  private boolean commit(ArchiveCheckpoint checkpoint, long nextChunk, ArchiverState state) {
-    return context.logs().withLog(table, log -> checkpoint.replace(log, nextChunk, state.encode()));
+  /**
+   * Stores a new archive's checkpoint, unless recovery has ended meanwhile. After a rollback, the
+   * table may have no log at all, and an absent checkpoint still looks unchanged there.
+   */
+  private boolean commit(Observation seen, long nextChunk, ArchiverState state) {
+    long recoveryId = ChangeLogSettings.of(seen.table()).recoveryId();
+    return context
+        .logs()
+        .withLog(
+            table,
+            log ->
+                log.settings().recoveryId() == recoveryId
+                    && seen.checkpoint().replace(log, nextChunk, state.encode()));
   }
 }

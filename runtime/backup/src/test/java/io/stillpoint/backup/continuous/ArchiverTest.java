@@ -766,6 +766,21 @@ class ArchiverTest {
         foreign, Archive.load(TestStores.unchecked(stores), foreign.folder()).orElseThrow());
   }
 
+  /** A rollback to before the table had recovery does the same. */
+  @Test
+  void storesNoCheckpointInLogThatEndedWhileArchiveWasStarted() {
+    beforeNextCheckpoint =
+        () -> {
+          logs.updateSettings(TABLE, ChangeLogSettings::withoutRecovery);
+          logs.erase(TABLE.account(), TableRef.of(TABLE.name()));
+        };
+
+    archiver.runPass();
+
+    assertEquals(Bytes.EMPTY, logs.withLog(TABLE, ArchiveCheckpoint::read).state());
+    assertEquals(List.of(), TestStores.unchecked(stores).list(Archive.ROOT));
+  }
+
   /** Runs passes until the current time is restorable. */
   private Point archive() {
     Instant now = clock.instant();
