@@ -228,12 +228,12 @@ final class LoadHandler extends BackupJobHandler {
           .run(List.of(items), position -> written = position);
     } catch (RuntimeException e) {
       if (!written.equals(checkpoint.position())) {
-        checkpoint(target);
+        checkpoint(cursor, target);
       }
       throw e;
     }
     // Even without new items, because this checks that the table still has the earlier ones.
-    checkpoint(target);
+    checkpoint(cursor, target);
     context.onStep().accept(BackupStep.CHECKPOINTED);
     return cursor.isExhausted() ? activate(target) : more();
   }
@@ -297,9 +297,9 @@ final class LoadHandler extends BackupJobHandler {
             .orElse(Problem.NONE);
   }
 
-  private void checkpoint(TableData target) {
+  private void checkpoint(SourceCursor cursor, TableData target) {
     raiseWatermark(target, written.items());
-    report(new Work(written.items(), work().total(), written.bytes()));
+    report(new Work(written.items(), cursor.estimatedItems(), written.bytes()));
     save(checkpoint.at(written));
   }
 

@@ -21,6 +21,7 @@ import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ExportRequest;
+import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.SensitiveRecord;
@@ -44,7 +45,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -136,6 +139,36 @@ class ImportExportTest extends BackupFixture {
     assertContains("'s':{'SS':['a','b']}", scan("Copy"));
     assertContains("'Count':300", scan("Copy"));
     assertContains("[{'g':{'S':'new'},'k':{'N':'1'}}]", server.contents("Copy").get(0));
+  }
+
+  @Test
+  void estimatesItemsFromSizesOfFiles() throws IOException {
+    Random random = new Random(1);
+    for (String name : List.of("a1.json", "a2.gz")) {
+      write(
+          name,
+          random
+              .longs(4_000, 1L << 60, 1L << 61)
+              .mapToObj("{'Item':{'k':{'N':'%d'},'v':{'S':'%1$x%1$o'}}}\n"::formatted)
+              .collect(Collectors.joining()));
+    }
+    List<Progress> reports = new CopyOnWriteArrayList<>();
+    server.onStep =
+        step -> {
+          if (step == BackupStep.CHECKPOINTED) {
+            server.jobs.list().forEach(job -> reports.add(job.progress()));
+          }
+        };
+
+    runImport("Copy", "a", JSON);
+
+    assertTrue(reports.size() > 2, reports::toString);
+    for (Progress report : reports.subList(0, reports.size() - 1)) {
+      assertTrue(report.done() <= report.total(), reports::toString);
+      assertTrue(report.total() < 2 * 8_000, reports::toString);
+    }
+    assertTrue(reports.get(0).done() < reports.get(0).total(), reports::toString);
+    assertEquals(8_000, reports.get(reports.size() - 1).total());
   }
 
   @Test

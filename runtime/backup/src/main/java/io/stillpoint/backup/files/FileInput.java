@@ -27,6 +27,9 @@ public final class FileInput extends InputStream {
   private final String key;
   private final CountingStream content;
 
+  /** The bytes that a decompressor has taken from the file, or 0 if there is none. */
+  private long compressedCount;
+
   /** The thread's CPU time in nanoseconds at the first read for the current record. */
   private long recordStart = NOT_STARTED;
 
@@ -55,6 +58,11 @@ public final class FileInput extends InputStream {
   /** Returns the uncompressed bytes that have been read. */
   long count() {
     return content.count();
+  }
+
+  /** Returns the bytes that have been read from the file itself. */
+  long storedCount() {
+    return compressedCount > 0 ? compressedCount : count();
   }
 
   private void requireTime() {
@@ -97,13 +105,17 @@ public final class FileInput extends InputStream {
     @Override
     public int read() throws IOException {
       requireTime();
-      return in.read();
+      int next = in.read();
+      compressedCount += next < 0 ? 0 : 1;
+      return next;
     }
 
     @Override
     public int read(byte[] buffer, int offset, int length) throws IOException {
       requireTime();
-      return in.read(buffer, offset, length);
+      int read = in.read(buffer, offset, length);
+      compressedCount += Math.max(0, read);
+      return read;
     }
   }
 }

@@ -106,6 +106,11 @@ abstract class FileItems implements ItemSource.Items {
     return uncompressed == null ? 0 : uncompressed.count();
   }
 
+  @Override
+  public final long storedBytesRead() {
+    return uncompressed == null ? 0 : uncompressed.storedCount();
+  }
+
   /** An error can quote a name of any size. */
   private static String abbreviate(String text) {
     return text.length() <= MAX_PROBLEM_LENGTH

@@ -126,6 +126,12 @@ public final class ImportReader implements ItemSource {
   }
 
   @Override
+  public long storedBytes(int part) {
+    // Without a manifest, the files are the objects.
+    return files.get(part).md5() == null ? objects.get(part).size() : 0;
+  }
+
+  @Override
   public boolean repeatsKeys() {
     return true;
   }

@@ -23,6 +23,11 @@ public interface ItemSource {
       return OptionalLong.empty();
     }
 
+    /** Returns how much of the part's {@link ItemSource#storedBytes} has been read. */
+    default long storedBytesRead() {
+      return 0;
+    }
+
     @Override
     default void close() {}
   }
@@ -48,6 +53,11 @@ public interface ItemSource {
 
   /** Returns the approximate number of items, or 0 if it is unknown. */
   default long estimatedItems() {
+    return 0;
+  }
+
+  /** Returns the size of a part's file. Only needed if the number of items is unknown. */
+  default long storedBytes(int part) {
     return 0;
   }
 

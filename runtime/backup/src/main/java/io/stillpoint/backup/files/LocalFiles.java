@@ -13,6 +13,7 @@ import io.stillpoint.protocol.model.ImportFormat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** Reads files and whole folders of this server, one after the other. An invalid item fails. */
@@ -64,10 +65,20 @@ public final class LocalFiles implements ItemSource {
 
   @Override
   public Items open(int part) {
+    return ofPart(part, ImportReader::open);
+  }
+
+  @Override
+  public long storedBytes(int part) {
+    return ofPart(part, ImportReader::storedBytes);
+  }
+
+  /** Calls the reader that has a part, with its own number for the part. */
+  private <T> T ofPart(int part, BiFunction<ImportReader, Integer, T> call) {
     int remaining = part;
     for (ImportReader reader : readers) {
       if (remaining < reader.parts()) {
-        return reader.open(remaining);
+        return call.apply(reader, remaining);
       }
       remaining -= reader.parts();
     }

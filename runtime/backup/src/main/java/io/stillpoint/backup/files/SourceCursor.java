@@ -5,6 +5,7 @@ import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.model.StoredItem;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -136,6 +137,23 @@ public final class SourceCursor implements ItemSource.Items {
 
   public boolean isExhausted() {
     return parts == source.parts();
+  }
+
+  /**
+   * Returns about how many items the whole source has, or 0 if that is unknown. If the source does
+   * not say, the unread bytes are assumed to hold as many items as those that were read.
+   */
+  public long estimatedItems() {
+    long declared = source.estimatedItems();
+    long read = storedBytesBefore(parts) + (part == null ? 0 : part.storedBytesRead());
+    if (declared > 0 || read == 0) {
+      return declared;
+    }
+    return Math.round((double) items * storedBytesBefore(source.parts()) / read);
+  }
+
+  private long storedBytesBefore(int end) {
+    return IntStream.range(0, end).mapToLong(source::storedBytes).sum();
   }
 
   /** Returns the position after the last item that was read. */
