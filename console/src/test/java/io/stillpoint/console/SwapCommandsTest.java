@@ -122,6 +122,26 @@ class SwapCommandsTest {
         shown);
   }
 
+  @Test
+  void saysWhichOfSeveralTablesItWaitsFor() {
+    @SuppressWarnings("unchecked")
+    TestShell.Answer await =
+        arguments ->
+            ((Predicate<SwapSummary>) arguments[2]).test(MOVING)
+                ? swap(State.CUT_OVER, null, Progress.NONE)
+                : MOVING;
+    List<String> shown = new ArrayList<>();
+    ProgressBar.setDisplay((percent, text) -> shown.add(text.replaceFirst(" moving.*", "")));
+    try {
+      shell(Map.of("begin", List.of(MOVING, MOVING), "await", await))
+          .assertFails("swap:start Music --to pg --finish");
+    } finally {
+      ProgressBar.clearDisplay();
+    }
+
+    assertEquals(List.of("Music (table 1 of 2)", "Music (table 2 of 2)"), shown);
+  }
+
   /** Returns a shell whose swap reaches a state on "local", and ends once it is finished. */
   private TestShell settlingIn(State state) {
     TestShell.Answer finish =

@@ -76,8 +76,14 @@ final class SwapFormatter {
 
   /** Shows the progress of a swap. Returns false if the shell has closed. */
   static boolean showProgress(SwapSummary swap) {
+    return showProgress(swap, 1, 1);
+  }
+
+  /** The same for one of several swaps that a command waits for in turn, numbered from 1. */
+  static boolean showProgress(SwapSummary swap, int number, int count) {
     String activity =
         swap.table()
+            + (count == 1 ? "" : " (table " + number + " of " + count + ")")
             + " "
             + state(swap)
             + swap.phase().map(phase -> ", " + Formats.words(phase.name())).orElse("");

@@ -145,9 +145,16 @@ public final class SwapStart extends ShellCommand {
   }
 
   private static List<SwapSummary> await(Swaps swaps, List<SwapSummary> started) {
-    return started.stream()
-        .map(swap -> swaps.await(swap.account(), swap.table(), SwapFormatter::showProgress))
-        .toList();
+    List<SwapSummary> settled = new ArrayList<>();
+    for (SwapSummary swap : started) {
+      int number = settled.size() + 1;
+      settled.add(
+          swaps.await(
+              swap.account(),
+              swap.table(),
+              now -> SwapFormatter.showProgress(now, number, started.size())));
+    }
+    return settled;
   }
 
   private List<SwapPlan> plan(Swaps swaps, Map<String, List<String>> tablesByAccount) {
