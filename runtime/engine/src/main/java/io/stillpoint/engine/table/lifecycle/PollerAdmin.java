@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.Poller;
 import io.stillpoint.engine.admin.PollerStatus;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
@@ -32,6 +33,8 @@ public final class PollerAdmin implements Poller {
   private final TransitionScheduler transitions;
   private final BackfillJobs backfills;
   private final DeferredDropReport drops;
+  private final BackendDirectory backends;
+  private final SettingsSource settings;
 
   @Activate
   public PollerAdmin(
@@ -40,11 +43,14 @@ public final class PollerAdmin implements Poller {
       @Reference TransitionScheduler transitions,
       @Reference BackfillJobs backfills,
       @Reference BackendDirectory backends,
-      @Reference SnapshotSource snapshots) {
+      @Reference SnapshotSource snapshots,
+      @Reference SettingsSource settings) {
     this.control = control;
     this.lifecycle = lifecycle;
     this.transitions = transitions;
     this.backfills = backfills;
+    this.backends = backends;
+    this.settings = settings;
     drops = new DeferredDropReport(backends, snapshots);
   }
 
@@ -89,8 +95,15 @@ public final class PollerAdmin implements Poller {
         intent.definition().name(),
         intent.instance(),
         // A creation intent has no due time; the table definition holds it.
-        intent.due().equals(Instant.EPOCH) ? Optional.empty() : Optional.of(intent.due()),
+        intent.due().equals(Instant.EPOCH) ? Optional.empty() : Optional.of(due(intent)),
         lifecycle.problem(intent));
+  }
+
+  /** With instant tables the engine does not wait, but a backend that defers the drop does. */
+  private Instant due(TableIntent deletion) {
+    return settings.current().instantTables()
+        ? deletion.due().plus(backends.controlPlaneDelay(deletion.instance()))
+        : deletion.due();
   }
 
   private static PollerStatus.Operation operation(TransitionScheduler.Transition transition) {

@@ -5,9 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.engine.admin.PollerStatus;
+import io.stillpoint.engine.backend.settings.EngineSettings;
+import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.protocol.model.TableRef;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +60,30 @@ class PollerAdminTest {
       poller.wake();
       await("a pass follows the wake-up", () -> poller.status().passes() > before);
       assertEquals(1, poller.status().wakes().get("operator"));
+    }
+  }
+
+  @Test
+  void addsDelayOfInstanceToInstantDeletion() {
+    SettingsSource instant = new SettingsSource(EngineSettings.of(Map.of("instantTables", "true")));
+    try (TestBackend backend = TestBackend.inMemory();
+        TestEngine engine = TestEngine.on(backend)) {
+      engine.create(CREATE);
+      engine.awaitStatus("Music", "ACTIVE");
+      engine.setTransitionDelay(backend.storage(), Duration.ofHours(1));
+      TableLifecycle lifecycle = engine.deployment.get(TableLifecycle.class);
+      // The deletion stays pending, as if the backend had deferred its drop.
+      lifecycle.onDeferred(() -> {});
+      engine.deployment.stopBackgroundWork();
+      Instant requested = engine.clock.instant().truncatedTo(ChronoUnit.MILLIS);
+      lifecycle.delete(
+          engine.operationsWith(instant).find(TableRef.of("Music"), TestEngine.context()),
+          requested);
+
+      PollerStatus status = engine.deployment.create(PollerAdmin.class, instant).status();
+
+      assertEquals(
+          requested.plus(Duration.ofHours(1)), status.operations().get(0).due().orElseThrow());
     }
   }
 
