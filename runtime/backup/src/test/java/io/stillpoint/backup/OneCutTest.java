@@ -302,6 +302,21 @@ class OneCutTest extends DeploymentsFixture {
   }
 
   @Test
+  void listsArchiveOfDisabledRecoveryOnlyOnceTableIsGone() {
+    addToAll();
+    disableRecovery("Beta");
+
+    assertEquals(List.of(), server.recovery.archives(ACCOUNT, "Beta"));
+    assertEquals(
+        List.of("Alpha", "Gamma"),
+        server.recovery.archives().stream().map(archive -> archive.table()).toList());
+
+    server.client.ok("DeleteTable", "{'TableName':'Beta'}");
+    server.awaitAbsent("Beta");
+    assertEquals(1, server.recovery.archives(ACCOUNT, "Beta").size());
+  }
+
+  @Test
   void takesNoTableThatWasRestoredAloneForPartOfTheCut() {
     Instant time = addToAll();
     String job = server.recovery.restoreToTime(ACCOUNT, "Alpha", time, null, "AlphaOld", null);

@@ -32,13 +32,16 @@ public final class TableArchives {
 
   /** Leaves out the archives that an existing table had before its recovery was disabled. */
   public TableArchives withoutDisabled(TableDefinition existing) {
-    long recoveryId = ChangeLogSettings.of(existing).recoveryId();
     List<Archive> kept = new ArrayList<>(listing.sources());
-    kept.removeIf(
-        archive ->
-            archive.table().id().equals(existing.id())
-                && ChangeLogSettings.of(archive.table()).recoveryId() != recoveryId);
+    kept.removeIf(archive -> wasDisabled(archive.table(), existing));
     return new TableArchives(new Listing<>(kept, listing.damaged()), resolver, growing, now);
+  }
+
+  /** Returns whether a table has disabled the recovery under which it was archived. */
+  public static boolean wasDisabled(TableDefinition archived, TableDefinition existing) {
+    return archived.id().equals(existing.id())
+        && ChangeLogSettings.of(archived).recoveryId()
+            != ChangeLogSettings.of(existing).recoveryId();
   }
 
   /** Returns whether there is neither a restorable time nor a damaged archive. */

@@ -1,11 +1,14 @@
 package io.stillpoint.backup.recovery;
 
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.admin.DisasterRecovery;
 import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.backup.continuous.ContinuousBackups;
 import io.stillpoint.backup.continuous.RecoveryWindow;
 import io.stillpoint.backup.continuous.SourceFolder;
+import io.stillpoint.backup.continuous.TableArchives;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.request.BackupAdmin;
 import io.stillpoint.backup.request.BackupOperations;
@@ -18,10 +21,13 @@ import io.stillpoint.engine.deployment.signed.RecordEvidence;
 import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.model.RestoreTableToPointInTime;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.protocol.model.UpdateTimeToLive;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +46,7 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = DisasterRecovery.class)
 public final class DisasterRecoveryAdmin implements DisasterRecovery {
   private static final String STATUS_COMMAND = "backup:restore --all";
+  private static final Duration LOOKUP_TIME = Duration.ofSeconds(2);
 
   private final BackupService service;
   private final BackupOperations operations;
@@ -66,12 +73,16 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
 
   @Override
   public List<DisasterRecovery.Archive> archives(@Nullable SourceStore from) {
-    return readArchives(() -> service.continuous().list(service.store(from)));
+    return readArchives(
+        () ->
+            from == null
+                ? withoutDisabled(service.continuous().list(service.store(null)))
+                : service.continuous().list(service.store(from)));
   }
 
   @Override
   public List<DisasterRecovery.Archive> archives(String account, String table) {
-    return readArchives(() -> service.continuous().list(account, table));
+    return readArchives(() -> withoutDisabled(service.continuous().list(account, table)));
   }
 
   @Override
@@ -79,6 +90,28 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
     return AdminErrors.translate("archive:list", service.continuous()::tableFolders).stream()
         .map(folder -> SourceFolder.parse(folder).qualifiedTable())
         .toList();
+  }
+
+  /** Leaves out what a restore refuses. All tables share one deadline, because many may be lost. */
+  private List<ContinuousBackups.Stored> withoutDisabled(List<ContinuousBackups.Stored> archives) {
+    Deadline deadline = Deadline.after(LOOKUP_TIME);
+    return archives.stream().filter(archive -> !wasDisabled(archive.window(), deadline)).toList();
+  }
+
+  private boolean wasDisabled(@Nullable RecoveryWindow window, Deadline deadline) {
+    if (window == null) {
+      return false;
+    }
+    TableDefinition archived = window.table();
+    try {
+      return host.find(
+              TableRef.of(archived.name()), CallContext.forBackground(archived.account(), deadline))
+          .filter(existing -> TableArchives.wasDisabled(archived, existing.definition()))
+          .isPresent();
+    } catch (ServiceException | StorageException unavailable) {
+      // A restore also takes any archive of a table that it cannot reach.
+      return false;
+    }
   }
 
   private static List<DisasterRecovery.Archive> readArchives(
