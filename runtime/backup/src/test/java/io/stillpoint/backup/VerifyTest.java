@@ -74,6 +74,13 @@ class VerifyTest extends VerifyFixture {
   }
 
   @Test
+  void reportsDamagedIndexEntryOnce() {
+    damage(INDEX, 1, derived(INDEX, 1).key(), value -> value.slice(0, value.length() - 1));
+
+    assertEquals(List.of(finding("Stale entry in index byG", 1)), verify(false, false));
+  }
+
+  @Test
   void raisesNoFalseAlarmUnderWrites() {
     raisesNoFalseAlarm(4);
   }

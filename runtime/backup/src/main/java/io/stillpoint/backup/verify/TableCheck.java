@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.backup.verify.DerivedSpace.Mismatch;
 import io.stillpoint.backup.verify.DerivedSpace.Suspect;
@@ -41,6 +42,8 @@ public final class TableCheck extends Check {
   /** Bounds the lookups and the derived entries of one page. */
   private static final int EXAMINED_ENTRIES = 500;
 
+  private static final int REMEMBERED_ENTRIES = 1_000;
+
   /** What the check may change. */
   public record Allowed(boolean repairEntries, boolean deleteDamagedItems) {}
 
@@ -55,6 +58,13 @@ public final class TableCheck extends Check {
   private final List<Integer> spaces;
 
   private final Allowed allowed;
+
+  /**
+   * The first stale entries that were not repaired. A damaged entry is stale for its item, and
+   * names no item itself, so the scan of its space would report it again as extra.
+   */
+  private final Set<ReadKey> reported = new HashSet<>();
+
   private Pass pass = new Pass.Examining(item -> true);
 
   /** The space that the pass is scanning. */
@@ -237,9 +247,17 @@ public final class TableCheck extends Check {
 
   /** Reports a derived entry if it really is wrong, after repairing it if that was requested. */
   private void confirm(DerivedSpace derived, Suspect suspect) {
+    TableDefinition table = derived.data().copy().definition();
+    ReadKey address = new ReadKey(table.id(), derived.space(), suspect.key());
+    if (reported.contains(address)) {
+      return;
+    }
     Optional<Mismatch> mismatch = derived.confirm(suspect, allowed.repairEntries());
     if (mismatch.isPresent()) {
-      TableDefinition table = derived.data().copy().definition();
+      boolean remainsStale = mismatch.get().equals(new Mismatch(Mismatch.Kind.STALE, false));
+      if (remainsStale && reported.size() < REMEMBERED_ENTRIES) {
+        reported.add(address);
+      }
       String item =
           suspect.owner().equals(suspect.key()) ? "no item" : format(table, suspect.owner());
       String finding =
