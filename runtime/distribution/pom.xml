@@ -256,6 +256,9 @@
                   <arg value="${base}.tar.gz"/>
                   <arg value="${project.build.directory}"/>
                 </exec>
+                <!-- Preact is a copied script, so the dependency graph lacks it. -->
+                <loadfile property="preact.component" srcFile="${project.basedir}/preact-component.json"/>
+                <replaceregexp file="${base}-cyclonedx.json" match="^ {2}.components. : \[" replace="\0${preact.component}," flags="m" encoding="UTF-8"/>
                 <!-- The files with a runtime get an SBOM of their own, which lists the runtime first. -->
                 <property name="packed.sbom" value="${base}-${packed.platform}-cyclonedx.json"/>
                 <loadfile property="runtime.component" srcFile="${project.basedir}/runtime-component.json">

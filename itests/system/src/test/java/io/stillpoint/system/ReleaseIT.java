@@ -152,7 +152,7 @@ class ReleaseIT {
     scripts.removeIf(entry -> !entry.startsWith("web/npm."));
     Set<String> engineBundle = entries(files(home, "stillpoint-engine.jar").get(0));
     for (JsonNode library : sbomBeside(".pom")) {
-      List<String> digests = library.get("hashes").findValuesAsText("content");
+      List<String> digests = library.path("hashes").findValuesAsText("content");
 
       assertTrue(
           shipped.keySet().removeAll(digests)
@@ -162,8 +162,7 @@ class ReleaseIT {
     }
     // The matrix behind contract:run is Stillpoint's own test code.
     assertEquals(List.of("stillpoint-tck.jar"), List.copyOf(shipped.values()), "not listed");
-    // See docs/known-problems.md.
-    assertEquals(Set.of("web/npm.preact.js"), scripts, "not listed");
+    assertEquals(Set.of(), scripts, "not listed");
   }
 
   /** The engine's bundle holds the classes of several modules instead of their jars. */
@@ -184,6 +183,9 @@ class ReleaseIT {
 
   /** Returns the name that the console's bundle gives to the script of an npm package. */
   private static String scriptOf(JsonNode library) {
+    if (library.get("purl").asText().startsWith("pkg:npm/")) {
+      return "web/npm." + library.get("name").asText() + ".js";
+    }
     String name = library.get("group").asText() + "-" + library.get("name").asText();
     return name.replaceFirst("org\\.mvnpm(\\.at\\.|-)", "web/npm.") + ".js";
   }
