@@ -89,6 +89,7 @@ export function readCsv(text, description) {
   const [header, ...rows] = readRows(text);
   if (!header) return [];
   const names = header.cells.map((name) => readCell(name, 'S').S);
+  if (names.length === 1 && /[;\t]/.test(names[0])) throw new Error(`Line ${header.line}: Separate the columns with commas.`);
   if (!names.every(Boolean) || new Set(names).size < names.length) {
     throw new Error(`Line ${header.line}: Each column needs a name of its own.`);
   }

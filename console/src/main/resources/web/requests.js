@@ -13,7 +13,7 @@ export function resetButton() {
   const form = { title: 'Reset this server?', action: 'Delete tables', danger: true, submit };
   const ask = () => showDialog(h(Form, form, el('p', 'All tables on the instance ', chip('local'),
     ' are deleted, and the seed is loaded again. Tables on other instances stay as they are.')));
-  return resources.session.data.development && resources.session.data.mayEdit && button('Reset server', ask, 'destructive');
+  return resources.session.data.development && mayEdit() && button('Reset server', ask, 'destructive');
 }
 
 const list = (requests) => (requests.length === 0 ? empty('No requests yet', 'Those of the console are not listed.')

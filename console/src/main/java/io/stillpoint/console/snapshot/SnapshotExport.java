@@ -20,6 +20,7 @@ import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.admin.Snapshots;
 import io.stillpoint.engine.admin.Tables;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,6 +37,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -55,6 +58,7 @@ import picocli.CommandLine.Parameters;
       "  snapshot:export Music --discard"
     })
 public final class SnapshotExport extends ShellCommand {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotExport.class);
   private static final String HINT =
       "The export continues if the shell closes. Use job:list and job:cancel to cancel it.";
 
@@ -153,7 +157,10 @@ public final class SnapshotExport extends ShellCommand {
           try {
             exports.export(request, progress);
           } catch (RuntimeException e) {
-            refusal.complete(Optional.of(e));
+            // The job has this failure too, but only until the server stops.
+            if (!refusal.complete(Optional.of(e))) {
+              LOG.warn("The export of '{}' has not completed: {}", table, Failures.message(e));
+            }
           } finally {
             refusal.complete(Optional.empty());
           }

@@ -298,7 +298,7 @@ class ConsolePagesIT {
     select("SELECT * FROM Orders WHERE total > 219", "order-219 .*Items 1 to 1 ");
     select("SELECT * FROM Orders WHERE id = 'none'", "No item matches");
     select("DELETE FROM Orders WHERE id = 'order-100'", "read-only: it runs only SELECT");
-    select("SELECT * FROM Unknown1", "not found");
+    select("SELECT * FROM Unknown1", "not found: Unknown1");
     browser.screenshots("items-error");
 
     select("SELECT * FROM Hostile", "Showing 30 of 20,0.* id ?key");

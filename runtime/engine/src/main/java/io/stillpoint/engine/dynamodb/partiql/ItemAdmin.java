@@ -91,7 +91,10 @@ public final class ItemAdmin implements Items {
       // Adds a member without parsing the page. A table's name needs no escapes.
       return "{\"TableName\":\"" + table + "\"," + page.slice(1, page.length()).utf8();
     } catch (ServiceException | IllegalArgumentException e) {
-      throw new AdminException(String.valueOf(e.getMessage()));
+      // DynamoDB's message does not name a missing table.
+      boolean missing =
+          e instanceof ServiceException refusal && refusal.type() == ErrorType.RESOURCE_NOT_FOUND;
+      throw new AdminException(e.getMessage() + (missing ? ": " + table : ""));
     } finally {
       event(sender, "ExecuteStatement", table, result).with("detail", detail).record();
     }
