@@ -1006,7 +1006,7 @@ engine.range: [0.1,1)
             </goals>
             <configuration>
               <target>
-                <echo level="info">On two cores the default build takes about 4 minutes, and -Pfull under 30.</echo>
+                <echo level="info">On two cores the default build takes about 4 minutes, and -Pfull 30 to 60.</echo>
               </target>
             </configuration>
           </execution>

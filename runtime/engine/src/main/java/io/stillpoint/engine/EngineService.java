@@ -45,7 +45,6 @@ import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,6 +81,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
   private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
 
   private final Authenticator authenticator;
+  private final EngineClock clock;
   private final NameRegistry registry;
   private final EngineAssembly engine;
   private final TableListeners tableListeners;
@@ -116,6 +116,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
       @Reference AccountOperations accountOperations,
       @Reference SettingsSource settings) {
     ClassPreloader.load();
+    this.clock = clock;
     this.registry = registry;
     tableListeners = tableOperations.listeners();
     usage = new UsageTracker(clock, tables);
@@ -187,7 +188,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
   @Reference
   public void setDevelopment(DevelopmentInstance development) {
     if (development.isEnabled()) {
-      recorder.keepRecent(InstantSource.system());
+      recorder.keepRecent(clock);
     }
   }
 
