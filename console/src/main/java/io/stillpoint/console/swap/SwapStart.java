@@ -126,7 +126,10 @@ public final class SwapStart extends ShellCommand {
   private List<SwapSummary> finishAfterCutover(Swaps swaps, List<SwapSummary> started) {
     await(swaps, started);
     // An operator may have moved one table back while this command waited for another.
-    List<SwapSummary> settled = await(swaps, started);
+    List<SwapSummary> settled =
+        started.stream()
+            .map(swap -> swaps.await(swap.account(), swap.table(), now -> false))
+            .toList();
     Set<String> ids = started.stream().map(SwapSummary::id).collect(toSet());
     if (!settled.stream().allMatch(swap -> ids.contains(swap.id()) && hasMoved(swap))) {
       throw CommandException.failedWithOutput(

@@ -2,6 +2,7 @@ package io.stillpoint.system;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
@@ -80,8 +81,11 @@ public final class ServiceHandle {
   /** Instantiates a record class that is visible to the service's class loader. */
   public Object newRecord(String record, Object... components) {
     try {
-      return Class.forName(record, true, service.getClass().getClassLoader())
-          .getConstructors()[0]
+      return Stream.of(
+              Class.forName(record, true, service.getClass().getClassLoader()).getConstructors())
+          .filter(constructor -> constructor.getParameterCount() == components.length)
+          .findFirst()
+          .orElseThrow()
           .newInstance(components);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);

@@ -59,8 +59,9 @@ class WholeEngineTest {
             1L,
             BackendProperties.SCAN_ORDER,
             "KEY");
-    backends.services().addStorage(sqlite.storage(), properties);
+    // In a backend's order. Otherwise the instance can be admitted with the generic store first.
     backends.services().addCoordination(sqlite.coordination(), properties);
+    backends.services().addStorage(sqlite.storage(), properties);
     await("the instance serves", () -> backends.instances().get(0).isServing());
   }
 
