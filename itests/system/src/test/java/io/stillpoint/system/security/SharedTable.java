@@ -28,7 +28,9 @@ record SharedTable(SecuredServer server, String type) {
            {'AttributeName':'seller','AttributeType':'$TYPE'},{'AttributeName':'place','AttributeType':'N'},
            {'AttributeName':'secret','AttributeType':'S'}],
          'GlobalSecondaryIndexes':[{'IndexName':'bySeller','Projection':{'ProjectionType':'ALL'},'KeySchema':[
-           {'AttributeName':'seller','KeyType':'HASH'},{'AttributeName':'place','KeyType':'HASH'}]}],
+           {'AttributeName':'seller','KeyType':'HASH'},{'AttributeName':'place','KeyType':'HASH'}]},
+           {'IndexName':'bySellerAlone','Projection':{'ProjectionType':'ALL'},'KeySchema':[
+             {'AttributeName':'seller','KeyType':'HASH'},{'AttributeName':'place','KeyType':'RANGE'}]}],
          'LocalSecondaryIndexes':[
            {'IndexName':'byPlace','Projection':{'ProjectionType':'KEYS_ONLY'},'KeySchema':[
              {'AttributeName':'h','KeyType':'HASH'},{'AttributeName':'place','KeyType':'RANGE'}]},

@@ -297,7 +297,7 @@ class TenantIsolationIT {
         shop.ok(
             "tenant",
             "ExecuteStatement",
-            "{'Statement':'SELECT note FROM $SHOP.bySeller WHERE seller = ? AND place = 1','Parameters':[$OWN]}"));
+            "{'Statement':'SELECT note FROM $SHOP.bySellerAlone WHERE seller = ? AND place = 1','Parameters':[$OWN]}"));
   }
 
   @Test
