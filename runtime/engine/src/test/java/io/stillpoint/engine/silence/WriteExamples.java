@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Entry;
@@ -17,6 +18,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.silence.Example.Steps;
 import io.stillpoint.engine.silence.SampleTable.Shape;
+import io.stillpoint.format.entry.EntryChecksum;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 
@@ -98,14 +100,18 @@ final class WriteExamples {
     SampleTable table = new SampleTable(scene.survivor, Shape.PLAIN);
     TableId id = table.stored.id();
     Entry item = table.entries(Spaces.ITEMS).get(0);
+    ReadKey address = new ReadKey(id, Spaces.ITEMS, item.key());
+    WriteId write = WriteId.fresh();
+    // This write bypasses the guards, and a checksum covers the ID of its write.
+    Bytes value =
+        EntryChecksum.add(
+            address, write, EntryChecksum.remove(address, item.writeId(), item.value()));
     Batch batch =
         new Batch(
-            WriteId.fresh(),
+            write,
             List.of(table.stored.at()),
-            List.of(
-                Change.put(
-                    id, Spaces.ITEMS, item.key(), Expectation.unchanged(item), item.value())));
-    List<ReadKey> keys = List.of(new ReadKey(id, Spaces.ITEMS, item.key()));
+            List.of(Change.put(id, Spaces.ITEMS, item.key(), Expectation.unchanged(item), value)));
+    List<ReadKey> keys = List.of(address);
     return new Steps(
         () -> {
           try (KeyLock lock = victim.lock(batch.tables(), keys, deadline()).orElse(null)) {
