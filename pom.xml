@@ -4,7 +4,7 @@
 
   <groupId>io.stillpoint</groupId>
   <artifactId>stillpoint</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Stillpoint</name>
   <description>A DynamoDB-compatible server with pluggable storage</description>

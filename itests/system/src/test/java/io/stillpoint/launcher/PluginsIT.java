@@ -37,7 +37,7 @@ class PluginsIT {
   @BeforeEach
   void install() throws Exception {
     stillpoint = Installation.built(folder);
-    jar = ModifiedSqliteJar.write(folder.toRealPath().resolve("sqlite-0.1.7.jar"), "0.1.7");
+    jar = ModifiedSqliteJar.write(folder.toRealPath().resolve("sqlite-9.0.7.jar"), "9.0.7");
   }
 
   @AfterEach
@@ -71,11 +71,11 @@ class PluginsIT {
   void keepsUpdateAcrossRestart() throws Exception {
     serve();
     StillpointProcess updated = shell(0, "backend:update " + jar, "instance:info local");
-    assertShows(updated, "Updated io\\.stillpoint\\.sqlite .* to 0\\.1\\.7\\. Serving: local\\.");
-    assertShows(updated, "Bundle: +io\\.stillpoint\\.sqlite 0\\.1\\.7");
+    assertShows(updated, "Updated io\\.stillpoint\\.sqlite .* to 9\\.0\\.7\\. Serving: local\\.");
+    assertShows(updated, "Bundle: +io\\.stillpoint\\.sqlite 9\\.0\\.7");
     StillpointProcess again = shell(1, "backend:update sqlite");
     assertEquals(
-        SQLITE + " 0.1.7 is already installed with identical content. Nothing was changed.",
+        SQLITE + " 9.0.7 is already installed with identical content. Nothing was changed.",
         again.err().get(0));
     assertTrue(
         Files.readString(folder.resolve("d/log/audit.log"))
@@ -85,7 +85,7 @@ class PluginsIT {
                     .formatted(System.getProperty("user.name"), jar)));
     stop();
     serve();
-    assertShows(shell(0, "instance:info local"), "Bundle: +io\\.stillpoint\\.sqlite 0\\.1\\.7");
+    assertShows(shell(0, "instance:info local"), "Bundle: +io\\.stillpoint\\.sqlite 9\\.0\\.7");
   }
 
   @Test
@@ -97,7 +97,7 @@ class PluginsIT {
     ModifiedSqliteJar.write(
         withoutLibraries,
         Map.of(
-            "Bundle-Version", "0.1.6", "Bundle-ClassPath", ".", "DynamicImport-Package", "none"));
+            "Bundle-Version", "9.0.6", "Bundle-ClassPath", ".", "DynamicImport-Package", "none"));
     serve();
     String cause = ".* failed: java\\.lang\\.ClassNotFoundException: .* Embed the jar .*";
     shell(0, "backend:stop sqlite --yes", "backend:update --local " + withoutLibraries);
@@ -117,7 +117,7 @@ class PluginsIT {
     String rejection = shell(1, "backend:update " + jar).err().get(0);
     assertTrue(
         rejection.startsWith(
-                jar + " (" + SQLITE + " 0.1.7) is not among the jars that etc/stillpoint.cfg lists")
+                jar + " (" + SQLITE + " 9.0.7) is not among the jars that etc/stillpoint.cfg lists")
             && rejection.contains("its SHA-256 is " + sha256),
         rejection);
     Path unlisted = Files.copy(jar, folder.resolve("d/deploy/unlisted.jar"));
@@ -125,18 +125,18 @@ class PluginsIT {
         stillpoint.awaitShown("d", "instance:quarantine", unlisted.getFileName().toString());
     assertTrue(dropped.transcript().contains("is not among the jars"), dropped::transcript);
     assertShows(
-        shell(0, "instance:info local"), "Bundle: +io\\.stillpoint\\.sqlite (?!0\\.1\\.7).*");
+        shell(0, "instance:info local"), "Bundle: +io\\.stillpoint\\.sqlite (?!9\\.0\\.7).*");
     Files.delete(unlisted);
     Files.writeString(settings, "trust.sha256=" + sha256 + "\n", StandardOpenOption.APPEND);
     shell(0, "backend:update " + jar);
     stop();
 
     Path deployed = folder.resolve("d/deploy/" + SQLITE + ".jar");
-    ModifiedSqliteJar.write(deployed, "0.1.8");
+    ModifiedSqliteJar.write(deployed, "9.0.8");
     StillpointProcess changed = stillpoint.start("--data", "d", "--port", "0");
     assertEquals(1, changed.awaitExit(), changed::transcript);
     assertTrue(
-        changed.err().get(0).contains(deployed + " (" + SQLITE + " 0.1.8) is not among")
+        changed.err().get(0).contains(deployed + " (" + SQLITE + " 9.0.8) is not among")
             && changed.err().get(0).contains("the jar was changed")
             && changed.err().get(0).contains("The server cannot start while the jar is in"),
         changed::transcript);
@@ -155,7 +155,7 @@ class PluginsIT {
         refused::transcript);
 
     stillpoint.serve("--data", "d", "--port", "0", "--pin", jar.toString());
-    assertShows(shell(0, "backend:list --plugins"), "sqlite .* 0.1.7 +pin .*");
+    assertShows(shell(0, "backend:list --plugins"), "sqlite .* 9.0.7 +pin .*");
   }
 
   @Test
@@ -169,7 +169,7 @@ class PluginsIT {
     stillpoint.serve("--data", "d", "--port", "0", "--pin", jar.toString());
     assertShows(
         shell(0, "backend:update sqlite --unpin", "backend:list --plugins"),
-        "sqlite .* 0.1.7 +deployment.*");
+        "sqlite .* 9.0.7 +deployment.*");
   }
 
   /** Simulates upgrading the distribution while the server is running. */
@@ -182,14 +182,14 @@ class PluginsIT {
     serve();
     ModifiedSqliteJar.write(
         shippedJar,
-        Map.of("Bundle-Version", "0.1.6", "Bundle-Activator", "io.stillpoint.sqlite.Settings"));
+        Map.of("Bundle-Version", "9.0.6", "Bundle-Activator", "io.stillpoint.sqlite.Settings"));
     String broken = shell(1, "backend:update sqlite").err().get(0);
     assertTrue(
-        broken.startsWith(SQLITE + " 0.1.6 was rejected. The new bundle failed to start")
+        broken.startsWith(SQLITE + " 9.0.6 was rejected. The new bundle failed to start")
             && broken.endsWith(
                 " is serving again. The next server start would still load the new jar."),
         broken);
-    for (String version : List.of("0.1.7", "0.1.8")) {
+    for (String version : List.of("9.0.7", "9.0.8")) {
       ModifiedSqliteJar.write(shippedJar, version);
       StillpointProcess updated = shell(0, "backend:update sqlite", "instance:info local");
       assertShows(updated, "Bundle: +io\\.stillpoint\\.sqlite " + version.replace(".", "\\."));

@@ -49,8 +49,8 @@ public abstract class CassandraBundleTests {
         for (int i = 1; i <= UPDATES; i++) {
           load.awaitAcknowledged();
           bundle.trackLoader();
-          plugins.update(BundleJar.withVersion(JAR, jars.resolve(i + ".jar"), "0.1." + i));
-          assertEquals("0.1." + i, bundle.version());
+          plugins.update(BundleJar.withVersion(JAR, jars.resolve(i + ".jar"), "9.0." + i));
+          assertEquals("9.0." + i, bundle.version());
         }
         load.finishAndCheck();
       }

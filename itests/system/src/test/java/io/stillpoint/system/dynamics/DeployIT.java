@@ -44,7 +44,7 @@ class DeployIT {
 
   @Test
   void followsDeployFolderUnderLoad() throws Exception {
-    byte[] jar = Files.readAllBytes(BundleJar.withVersion(jars.resolve("x.jar"), "0.1.7"));
+    byte[] jar = Files.readAllBytes(BundleJar.withVersion(jars.resolve("x.jar"), "9.0.7"));
     try (FelixServer server =
             FelixServer.start(data, "path=" + data.resolve("data/local.db"), "readers=8");
         TableWorkload table = TableWorkload.start(server, "ours", 8)) {
@@ -58,17 +58,17 @@ class DeployIT {
       assertEquals(1, rejectedFiles(server).size(), () -> "" + rejectedFiles(server));
       Files.write(
           copied, Arrays.copyOfRange(jar, jar.length / 2, jar.length), StandardOpenOption.APPEND);
-      Waits.until("the complete jar is running", () -> sqlite.version().equals("0.1.7"));
+      Waits.until("the complete jar is running", () -> sqlite.version().equals("9.0.7"));
       Waits.until("the rejection is cleared", () -> rejectedFiles(server).isEmpty());
       table.awaitAcknowledged();
       assertEquals(List.of("sqlite-new.jar"), names(deploy));
       BundleJar.withHeaders(
           copied,
-          Map.of("Bundle-Version", "0.1.8", "Bundle-Activator", "io.stillpoint.sqlite.Settings"));
+          Map.of("Bundle-Version", "9.0.8", "Bundle-Activator", "io.stillpoint.sqlite.Settings"));
       Waits.until("the jar that cannot start is rejected", () -> !rejectedFiles(server).isEmpty());
       Files.write(copied, jar);
       Waits.until("the earlier jar is accepted", () -> rejectedFiles(server).isEmpty());
-      assertEquals("0.1.7", sqlite.version());
+      assertEquals("9.0.7", sqlite.version());
       assertEquals(List.of(), rejectedFiles(server));
       Files.delete(copied);
       Waits.until("the shipped version is running again", () -> sqlite.version().equals(shipped));

@@ -112,16 +112,16 @@ class UpdateIT {
 
   @Test
   void updatesBundleWithoutClientErrors() throws Exception {
-    Path one = BundleJar.withVersion(jars.resolve("one.jar"), "0.1.1");
-    Path two = BundleJar.withVersion(jars.resolve("two.jar"), "0.1.2");
+    Path one = BundleJar.withVersion(jars.resolve("one.jar"), "9.0.1");
+    Path two = BundleJar.withVersion(jars.resolve("two.jar"), "9.0.2");
     BundleControl sqlite = new BundleControl(server, SQLITE);
-    underLoad("first", client -> updateAndCheck(sqlite, client, two, "0.1.2"));
+    underLoad("first", client -> updateAndCheck(sqlite, client, two, "9.0.2"));
     whileStopped(resources::recordBaseline);
     underLoad(
         "more",
         client -> {
           for (int i = 0; i < UPDATES || (inFlight == 0 && i < UPDATES + MAX_EXTRA_UPDATES); i++) {
-            updateAndCheck(sqlite, client, i % 2 == 0 ? one : two, i % 2 == 0 ? "0.1.1" : "0.1.2");
+            updateAndCheck(sqlite, client, i % 2 == 0 ? one : two, i % 2 == 0 ? "9.0.1" : "9.0.2");
           }
         });
     assertTrue(inFlight > 0, "no request was in flight at any of " + updates + " updates");
@@ -182,12 +182,12 @@ class UpdateIT {
     Path broken =
         BundleJar.withHeaders(
             jars.resolve("broken.jar"),
-            Map.of("Bundle-Version", "0.1.3", "Bundle-Activator", "io.stillpoint.sqlite.Settings"));
+            Map.of("Bundle-Version", "9.0.3", "Bundle-Activator", "io.stillpoint.sqlite.Settings"));
     Path unresolvable =
         BundleJar.withHeaders(
             jars.resolve("lacking.jar"),
             Map.of(
-                "Bundle-Version", "0.1.4", "Import-Package", "com.example.util;version=\"1.2\""));
+                "Bundle-Version", "9.0.4", "Import-Package", "com.example.util;version=\"1.2\""));
     Path older =
         BundleJar.withHeaders(
             jars.resolve("older.jar"),
@@ -204,7 +204,7 @@ class UpdateIT {
         client -> {
           String rollback = rejectionOf(broken);
           assertTrue(
-              rollback.startsWith(SQLITE + " 0.1.3 was rejected. The new bundle failed to start"),
+              rollback.startsWith(SQLITE + " 9.0.3 was rejected. The new bundle failed to start"),
               rollback);
           assertTrue(
               rollback.contains("io.stillpoint.sqlite.Settings")
@@ -214,7 +214,7 @@ class UpdateIT {
           assertTrue(failed.matches(".*'local' did not .*concurrency.* serving again."), failed);
           assertEquals(
               SQLITE
-                  + " 0.1.4 cannot run in this server. It needs the package com.example.util in "
+                  + " 9.0.4 cannot run in this server. It needs the package com.example.util in "
                   + "version 1.2, which no bundle of this server exports; embed the package in the "
                   + "jar, or first install a bundle that exports it. Nothing was changed.",
               rejectionOf(unresolvable));
@@ -239,9 +239,9 @@ class UpdateIT {
   void warnsOfCheckThatFailsLateOutsideProbation() throws Exception {
     Path slow =
         BundleJar.shipped(
-            "sqlite", jars.resolve("slow.jar"), "0.1.1", 0, DefectiveComponent.KEEPS_TABLES_SLOWLY);
+            "sqlite", jars.resolve("slow.jar"), "9.0.1", 0, DefectiveComponent.KEEPS_TABLES_SLOWLY);
     update(slow);
-    update(BundleJar.withVersion(jars.resolve("good.jar"), "0.1.2"));
+    update(BundleJar.withVersion(jars.resolve("good.jar"), "9.0.2"));
     new PluginControl(server).rollBack("sqlite");
 
     BundleJar.endHangs(slow);
@@ -258,7 +258,7 @@ class UpdateIT {
   void warnsOfCheckThatTimesOutAfterRequestsHaveResumed() throws Exception {
     Path slow =
         BundleJar.shipped(
-            "sqlite", jars.resolve("slow.jar"), "0.1.1", 0, DefectiveComponent.DELETES_TIME_OUT);
+            "sqlite", jars.resolve("slow.jar"), "9.0.1", 0, DefectiveComponent.DELETES_TIME_OUT);
     update(slow);
 
     BundleJar.endHangs(slow);
@@ -278,14 +278,14 @@ class UpdateIT {
             DefectiveComponent.NOT_ATOMIC,
             DefectiveComponent.IGNORES_DELETES,
             DefectiveComponent.RECODES_SORT_KEYS)) {
-      Path jar = BundleJar.shipped("sqlite", jars.resolve(defect + ".jar"), "0.1.1", 0, defect);
+      Path jar = BundleJar.shipped("sqlite", jars.resolve(defect + ".jar"), "9.0.1", 0, defect);
       String rejection = rejectionOf(jar);
       assertTrue(
           rejection.contains("'local' failed its compatibility check")
               && rejection.contains("is serving again"),
           defect + ": " + rejection);
     }
-    assertEquals("", update(BundleJar.withVersion(jars.resolve("good.jar"), "0.1.1")).call("note"));
+    assertEquals("", update(BundleJar.withVersion(jars.resolve("good.jar"), "9.0.1")).call("note"));
     assertEquals(List.of(table.name()), sdk.listTables().tableNames());
   }
 }

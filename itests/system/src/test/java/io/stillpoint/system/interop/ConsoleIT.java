@@ -264,18 +264,18 @@ class ConsoleIT {
     browser.open(admin.address());
     visit(
         "Plugins",
-        "sqlite 0.1.0.* Active local Not signed Shipped with the server.*Uploads are off");
+        "sqlite \\d.* Active local Not signed Shipped with the server.*Uploads are off");
     assertFalse(browser.text().contains("Roll back"));
     Files.write(data.resolve("etc/io.stillpoint.admin.cfg"), List.of("pluginUpload=true"));
     browser.click("Update sqlite");
     signIn(admin.newToken());
     try (TableWorkload load = TableWorkload.start(server, "Orders", 2)) {
-      upload(sign(BundleJar.withVersion(jars.resolve("sqlite-0.1.7.jar"), "0.1.7")));
-      browser.awaitText("→ 0.1.7 Signature Signed by CN=Example Vendor");
+      upload(sign(BundleJar.withVersion(jars.resolve("sqlite-9.0.7.jar"), "9.0.7")));
+      browser.awaitText("→ 9.0.7 Signature Signed by CN=Example Vendor");
       browser.screenshots("plugin-review");
       browser.click("Update now");
       browser.awaitText(
-          "sqlite 0.1.7 .*Signed by CN=Example Vendor.*Completed Verify Stage Probe Drain requests Stop Start Wait for instances Resume requests Save .*Clients saw a pause of");
+          "sqlite 9.0.7 .*Signed by CN=Example Vendor.*Completed Verify Stage Probe Drain requests Stop Start Wait for instances Resume requests Save .*Clients saw a pause of");
       browser.awaitElement("[aria-label='Roll back sqlite']");
       load.awaitAcknowledged();
 
@@ -285,10 +285,10 @@ class ConsoleIT {
           BundleJar.withHeaders(
               jars.resolve("broken.jar"),
               Map.of(
-                  "Bundle-Version", "0.1.8", "Bundle-Activator", "io.stillpoint.sqlite.Settings")));
+                  "Bundle-Version", "9.0.8", "Bundle-Activator", "io.stillpoint.sqlite.Settings")));
       browser.click("Update now");
       browser.awaitText(
-          "Rolled back .*Start Roll back Resume requests .*0.1.7 is serving again. Clients saw");
+          "Rolled back .*Start Roll back Resume requests .*9.0.7 is serving again. Clients saw");
       load.awaitAcknowledged();
 
       browser.click("Update sqlite");
@@ -303,12 +303,12 @@ class ConsoleIT {
       load.assertNoErrors();
       load.checkHistory();
     }
-    browser.awaitText("sqlite 0.1.7 \\S+ Active local Signed by CN=Example Vendor");
+    browser.awaitText("sqlite 9.0.7 \\S+ Active local Signed by CN=Example Vendor");
     browser.screenshots("plugin-changes");
     browser.click("Use shipped sqlite");
     browser.awaitText("Pin it on this server only");
     browser.click("Use shipped");
-    browser.awaitText("sqlite 0.1.0\\S* \\S+ Active local Not signed Shipped with the server");
+    browser.awaitText("sqlite (?!9)\\S+ \\S+ Active local Not signed Shipped with the server");
   }
 
   @Test
