@@ -15,6 +15,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.NeedsRecoveryException;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
@@ -335,10 +336,13 @@ final class TableDeletion {
    * brought back an outdated copy. No archiver reaches it, so it is left to {@code recover}.
    */
   private boolean cannotBeArchived(TableIntent intent, Deadline deadline) {
-    TableDefinition definition = intent.definition();
-    return ChangeLogSettings.of(definition).hasRecovery()
-        && registration(intent).flatMap(row -> locator.locate(row, deadline)).isEmpty()
-        && locator.describe(intent.instance(), intent.table(), deadline).isPresent();
+    try {
+      return ChangeLogSettings.of(intent.definition()).hasRecovery()
+          && registration(intent).flatMap(row -> locator.locate(row, deadline)).isEmpty()
+          && locator.describe(intent.instance(), intent.table(), deadline).isPresent();
+    } catch (NeedsRecoveryException e) {
+      return true;
+    }
   }
 
   /** Returns the registration of the intent's table, but not that of a namesake. */
