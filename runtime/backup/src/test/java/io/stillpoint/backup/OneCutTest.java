@@ -13,6 +13,7 @@ import io.stillpoint.backup.admin.DisasterRecovery.Group;
 import io.stillpoint.backup.admin.DisasterRecovery.GroupRequest;
 import io.stillpoint.backup.admin.DisasterRecovery.Plan;
 import io.stillpoint.backup.admin.DisasterRecovery.Request;
+import io.stillpoint.backup.admin.DisasterRecovery.SourceKind;
 import io.stillpoint.backup.admin.DisasterRecovery.Timing;
 import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.engine.admin.AdminException;
@@ -74,11 +75,16 @@ class OneCutTest extends DeploymentsFixture {
 
   /** Loses the deployment when the archive of Gamma lacks the second of two transactions. */
   private void loseWithGammaBehind(Duration lag) throws IOException {
+    loseWithGammaBehind(lag, () -> {});
+  }
+
+  private void loseWithGammaBehind(Duration lag, Runnable last) throws IOException {
     addToAllAndWait();
     Path manifest = filesOf("Gamma", "archive.json").get(0);
     byte[] earlier = Files.readAllBytes(manifest);
     server.engine.clock.advance(lag);
     addToAll();
+    last.run();
     saveAndLose(server);
     Files.write(manifest, earlier);
     server = start("next");
@@ -137,6 +143,29 @@ class OneCutTest extends DeploymentsFixture {
     assertEquals(TABLES, inCut(plan));
     assertEquals(plan.cut(), done.cut());
     assertEquals(TABLES, inCut(done));
+  }
+
+  @Test
+  void keepsTableInTheCutWhoseBackupIsLaterThanItsArchive() throws IOException {
+    loseWithGammaBehind(Duration.ofSeconds(20), () -> backUp(server, "Gamma"));
+
+    Plan alone = server.recovery.plan(ALL.with(new Timing(null, Set.of("Alpha", "Beta"))));
+    Plan done = recover(server, ALL);
+
+    assertEquals(SourceKind.BACKUP, alone.tables().get(2).sourceKind());
+    assertTotals("1 1 1", "");
+    assertEquals(TABLES, inCut(done));
+    assertEquals(SourceKind.ARCHIVE, done.tables().get(2).sourceKind());
+    assertTrue(done.tables().get(2).leftOutMillis() > 10_000, done::toString);
+  }
+
+  @Test
+  void asksBeforeItPrefersArchiveToMuchLaterBackup() throws IOException {
+    loseWithGammaBehind(Duration.ofMinutes(5), () -> backUp(server, "Gamma"));
+
+    assertActions("Alpha=BLOCKED Beta=BLOCKED Gamma=BLOCKED", recover(server, ALL));
+    recover(server, separately("Gamma"));
+    assertTotals("2 2 2", "");
   }
 
   @Test
@@ -224,6 +253,7 @@ class OneCutTest extends DeploymentsFixture {
     addToAll();
     TABLES.forEach(table -> delete(server, table));
     server.saver.run();
+    assertContains("It had been deleted", server.recovery.plan(DELETED).toString());
     recover(server, DELETED.with(new Timing(time, Set.of())));
     disableRecovery("Beta");
     delete(server, "Beta");

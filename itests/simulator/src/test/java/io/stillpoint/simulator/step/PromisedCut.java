@@ -13,6 +13,7 @@ import io.stillpoint.simulator.model.Violation;
 import io.stillpoint.simulator.model.Violation.Rule;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,6 +45,9 @@ record PromisedCut(Simulation simulation, Request request, DisasterRecovery.Plan
         separate.restores().stream()
             .filter(step -> step.sourceKind() == DisasterRecovery.SourceKind.ARCHIVE)
             .toList();
+    if (archives.isEmpty()) {
+      return separate;
+    }
     Instant newest = Collections.max(archives.stream().map(TableStep::time).toList());
     Instant oldest = Collections.min(archives.stream().map(TableStep::time).toList());
     Set<String> lagging =
@@ -103,17 +107,33 @@ record PromisedCut(Simulation simulation, Request request, DisasterRecovery.Plan
   /** Checks that the lost tables take part if they can, and that no transaction is split. */
   void check(List<LiveTable> lost, Model recovered) {
     Map<LiveTable, Items> copies = new LinkedHashMap<>();
+    List<TableStep> missing = new ArrayList<>();
     for (LiveTable table : lost) {
       TableStep step = restoreOf(table).orElse(null);
-      if (step != null && step.leftOutMillis() == null) {
-        Violation.require(!mustTakePart(table, step), Rule.COPY, "%s is not in the cut", step);
-      } else if (step != null && recovered.tables.get(table.name) instanceof LiveTable copy) {
+      if (step == null || isOfDeletedNamesake(table, step)) {
+        continue;
+      }
+      if (step.leftOutMillis() == null) {
+        if (mustTakePart(table, step)) {
+          missing.add(step);
+        }
+      } else if (recovered.tables.get(table.name) instanceof LiveTable copy) {
         copies.put(table, copy.versions.current().get(0));
       }
     }
+    // One table by itself splits no transaction.
+    Violation.require(
+        missing.size() <= (plan.cut() == null ? 1 : 0), Rule.COPY, "Not in the cut: %s", missing);
     if (plan.cut() != null) {
       recovered.checkCut(copies, plan.cut().exact());
     }
+  }
+
+  /** Returns whether the store had nothing of a table, and the plan says that it has another. */
+  private static boolean isOfDeletedNamesake(LiveTable table, TableStep step) {
+    return table.archived.isEmpty()
+        && table.backedUp.isEmpty()
+        && step.note().orElse("").contains("It had been deleted");
   }
 
   /** An archive that begins after the cut cannot take part. */

@@ -263,8 +263,7 @@ class ConsoleIT {
   void updatesBundleUnderLoadAndShowsRejections(@TempDir Path jars) throws Exception {
     browser.open(admin.address());
     visit(
-        "Plugins",
-        "sqlite \\d.* Active local Not signed Shipped with the server.*Uploads are off");
+        "Plugins", "sqlite \\d.* Active local Not signed Shipped with the server.*Uploads are off");
     assertFalse(browser.text().contains("Roll back"));
     Files.write(data.resolve("etc/io.stillpoint.admin.cfg"), List.of("pluginUpload=true"));
     browser.click("Update sqlite");

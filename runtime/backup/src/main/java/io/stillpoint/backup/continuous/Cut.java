@@ -66,12 +66,12 @@ public record Cut(Instant time, Instant horizon, boolean exact) {
   }
 
   /**
-   * Returns whether this cut leaves out more of an archive than an operator would expect.
+   * Returns whether this cut leaves out more of a table than an operator would expect.
    *
+   * @param latest the time of the table's latest data in the store
    * @param requested the time that the operator has asked for, or null for the latest
    */
-  public boolean losesMuchOf(RecoveryWindow archive, @Nullable Instant requested, Instant now) {
-    Instant latest = archive.latest();
+  public boolean losesMuchOf(Instant latest, @Nullable Instant requested, Instant now) {
     if (requested != null) {
       return time.plus(MAX_LOSS).isBefore(Collections.min(List.of(requested, latest)));
     }

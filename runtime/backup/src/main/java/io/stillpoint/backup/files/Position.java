@@ -7,6 +7,7 @@ import static io.stillpoint.engine.codec.FieldType.TEXT;
 import io.stillpoint.engine.codec.Layout;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,13 @@ public record Position(
 
   public Position withSupersededEnd(Instant archiveEnd) {
     return new Position(deployment, lastSave, timeline, era, sequence, archiveEnd);
+  }
+
+  /** Returns whether no rollback, clone or new archive is known to separate two positions. */
+  public boolean sharesHistoryWith(Position other) {
+    return era == other.era
+        && deployment.equals(other.deployment)
+        && Objects.equals(timeline, other.timeline);
   }
 
   /** Returns whether the backup or archive began after a state had been saved. */

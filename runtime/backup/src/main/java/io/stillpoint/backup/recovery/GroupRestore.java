@@ -151,7 +151,7 @@ record GroupRestore(
         throw new AdminException(
             "The archive of '%s' begins after the cut at %s. Choose a later time, or leave it out."
                 .formatted(table, cut.time()));
-      } else if (cut.losesMuchOf(archive, request.time(), service.now())) {
+      } else if (cut.losesMuchOf(archive.latest(), request.time(), service.now())) {
         throw new AdminException(
             "The cut may leave out over a minute of '%s'. To accept that, give its time: %s."
                 .formatted(table, cut.time()));

@@ -31,13 +31,13 @@ final class RecoveryCut {
     /** The table returns to its own latest state. */
     record Separate() implements Part {}
 
-    record Shared(Cut cut, RecoveryWindow archive) implements Part {
+    record Shared(Cut cut, RecoveryWindow archive, Instant latest) implements Part {
       Instant time() {
         return cut.timeOf(archive);
       }
 
       Duration leftOut() {
-        return Duration.between(time(), archive.latest());
+        return Duration.between(time(), latest);
       }
     }
 
@@ -45,7 +45,13 @@ final class RecoveryCut {
     record Undecided(String choices) implements Part {}
   }
 
-  private record Member(TableName name, RecoveryWindow archive, Optional<Instant> restored) {
+  /**
+   * A table with an archive.
+   *
+   * @param latest the end of the archive, or the time of a later backup
+   */
+  private record Member(
+      TableName name, RecoveryWindow archive, Instant latest, Optional<Instant> restored) {
     /** Returns the latest time that the table has or can get. */
     Instant end() {
       return restored.orElse(archive.latest());
@@ -99,7 +105,8 @@ final class RecoveryCut {
     Optional<RecoveryWindow> archive = table.archive();
     Instant time = timing.time();
     if (archive.isPresent()) {
-      members.add(new Member(table.name(), archive.get(), table.restoredTime()));
+      members.add(
+          new Member(table.name(), archive.get(), table.latestTime(), table.restoredTime()));
     } else if (time != null && table.hasDataAfter(time)) {
       String choices =
           "Its data is of a time after %s. Accept that with --separately %s, or choose a backup with --use.";
@@ -121,7 +128,7 @@ final class RecoveryCut {
   }
 
   private void choose(ReadableStore store) {
-    while (!members.isEmpty()) {
+    while (needsCut()) {
       Cut cut = Cut.find(store, members.stream().map(Member::archive).toList(), limit());
       if (members.stream().anyMatch(member -> losesMuch(cut, member))) {
         leaveUndecided(members, describeLoss(cut));
@@ -130,7 +137,9 @@ final class RecoveryCut {
       List<Member> young =
           members.stream().filter(member -> !cut.isServedBy(member.archive())).toList();
       if (young.isEmpty()) {
-        members.forEach(member -> parts.put(member.name(), new Part.Shared(cut, member.archive())));
+        members.forEach(
+            member ->
+                parts.put(member.name(), new Part.Shared(cut, member.archive(), member.latest())));
         summary = Optional.of(new CutSummary(cut.time(), cut.exact()));
         return;
       }
@@ -144,6 +153,14 @@ final class RecoveryCut {
     }
   }
 
+  /** A table that no other has to match would only lose by forgoing its later backup. */
+  private boolean needsCut() {
+    if (members.size() == 1 && timing.time() == null && earlierCuts.isEmpty()) {
+      return members.get(0).latest().equals(members.get(0).archive().latest());
+    }
+    return !members.isEmpty();
+  }
+
   private Instant limit() {
     List<Instant> limits =
         new ArrayList<>(members.stream().filter(Member::limitsCut).map(Member::end).toList());
@@ -155,11 +172,13 @@ final class RecoveryCut {
   }
 
   private boolean losesMuch(Cut cut, Member member) {
-    return member.restored().isEmpty() && cut.losesMuchOf(member.archive(), timing.time(), now);
+    return member.restored().isEmpty() && cut.losesMuchOf(member.latest(), timing.time(), now);
   }
 
   private String describeLoss(Cut cut) {
-    Instant newest = Collections.max(members.stream().map(Member::end).toList());
+    Instant newest =
+        Collections.max(
+            members.stream().map(member -> member.restored().orElse(member.latest())).toList());
     List<Member> lagging =
         members.stream()
             .filter(

@@ -338,6 +338,24 @@ final class SourceSelector {
         .isPresent();
   }
 
+  /**
+   * Returns the archive with which a source's table can take part in a cut: the source itself, or
+   * the archive that had not caught up with a backup, unless the operator has chosen the backup.
+   */
+  Optional<RestoreSource> archiveOf(RestoreSource source) {
+    if (!(source instanceof RestoreSource.Backup)) {
+      return Optional.of(source);
+    } else if (chosenByOperator.containsValue(source)) {
+      return Optional.empty();
+    }
+    return withData(ofSameTable(source)).stream()
+        .filter(each -> !(each instanceof RestoreSource.Backup))
+        .filter(archive -> archive.position().sharesHistoryWith(source.position()))
+        .max(RestoreSource.ORDER)
+        // Otherwise a clock was wrong, and the plan could not say how much the archive lacks.
+        .filter(archive -> archive.time().isBefore(source.time()));
+  }
+
   /** Returns whether a source's database was rolled back or replaced after it had been read. */
   boolean predatesRollback(RestoreSource source) {
 

@@ -64,6 +64,7 @@ final class TableRecovery {
   private final SourceSelector.Choice choice;
 
   // The details of the TableStep. Each is set once it is known, so that a blocked step shows it.
+  private @Nullable RestoreSource restoredFrom;
   private @Nullable Instant time;
   private @Nullable Long leftOutMillis;
   private String instance = "";
@@ -72,7 +73,7 @@ final class TableRecovery {
   private String jobId = "";
 
   /** The archive with which the table can take part in a cut. */
-  private Optional<RecoveryWindow> archive = Optional.empty();
+  private Optional<RestoreSource> archive = Optional.empty();
 
   private Optional<Instant> earlierCut = Optional.empty();
 
@@ -83,6 +84,7 @@ final class TableRecovery {
     this.context = context;
     this.choice = choice;
     selector = context.selector();
+    restoredFrom = choice.source();
     alone = blockedOnFailure(this::examine);
   }
 
@@ -92,7 +94,12 @@ final class TableRecovery {
 
   /** Returns the archive, even if the table is blocked, so that it can join the same cut later. */
   Optional<RecoveryWindow> archive() {
-    return archive;
+    return archive.map(RecoveryWindow::wholeOf);
+  }
+
+  /** Returns the time of the latest data of a table that has a source. */
+  Instant latestTime() {
+    return Objects.requireNonNull(choice.source()).time();
   }
 
   /** Returns the time of the data that an earlier run has restored, or is restoring. */
@@ -121,9 +128,16 @@ final class TableRecovery {
     }
     if (part instanceof RecoveryCut.Part.Shared shared
         && restoredTime().equals(Optional.of(shared.time()))) {
-      leftOutMillis = shared.leftOut().toMillis();
+      join(shared);
     }
     return step(alone.action(), alone.note().stream().toList());
+  }
+
+  /** Returns the archive, which is the table's source in a cut. */
+  private RestoreSource join(RecoveryCut.Part.Shared shared) {
+    leftOutMillis = shared.leftOut().toMillis();
+    restoredFrom = archive.orElseThrow();
+    return restoredFrom;
   }
 
   private TableStep blockedOnFailure(Supplier<TableStep> decision) {
@@ -168,8 +182,8 @@ final class TableRecovery {
             .map(TableAttribute::label)
             .toList();
     pausedTtl = ttlAttribute(definition).orElse("");
-    if (kindOf(source) == SourceKind.ARCHIVE && ChangeLogSettings.of(definition).hasRecovery()) {
-      archive = Optional.of(RecoveryWindow.wholeOf(source));
+    if (ChangeLogSettings.of(definition).hasRecovery()) {
+      archive = selector.archiveOf(source);
     }
     if (existing != null) {
       return describeExisting(existing, source);
@@ -270,16 +284,17 @@ final class TableRecovery {
     return step(Action.RESTORING, List.of());
   }
 
-  private TableStep restore(RestoreSource source, RecoveryCut.Part part, Mode mode) {
+  private TableStep restore(RestoreSource latest, RecoveryCut.Part part, Mode mode) {
     if (part instanceof RecoveryCut.Part.Undecided undecided) {
       return step(Action.BLOCKED, undecided.choices());
     }
-    TableDefinition definition = selector.latestDefinition(source, choice.saved());
-    List<String> notes = caveats(source, definition);
+    TableDefinition definition = selector.latestDefinition(latest, choice.saved());
+    List<String> notes = caveats(latest, definition);
+    RestoreSource source = latest;
     Instant dataTime = source.time();
     if (part instanceof RecoveryCut.Part.Shared shared) {
+      source = join(shared);
       dataTime = shared.time();
-      leftOutMillis = shared.leftOut().toMillis();
       if (context.request().timing().time() != null
           && !context.request().sources().contains(source.id())) {
         TableArchives.requireTrustworthy(source, dataTime);
@@ -305,6 +320,9 @@ final class TableRecovery {
   /** Returns the ways in which the source's data may differ from the lost table. */
   private List<String> caveats(RestoreSource source, TableDefinition definition) {
     List<String> caveats = new ArrayList<>();
+    if (source.table().status() == TableStatus.DELETING) {
+      caveats.add("It had been deleted. If a later table had its name, this is the earlier one.");
+    }
     if (source.table().isMigrating()) {
       caveats.add(
           "It was backed up during its migration, so it may lack its source's latest changes. It will be writable and will not follow its source.");
@@ -390,13 +408,12 @@ final class TableRecovery {
   }
 
   private TableStep step(Action action, List<String> notes) {
-    RestoreSource source = choice.source();
     return new TableStep(
         choice.table().account(),
         choice.table().name(),
         action,
-        source == null ? "" : source.folder(),
-        kindOf(source),
+        restoredFrom == null ? "" : restoredFrom.folder(),
+        kindOf(restoredFrom),
         time,
         leftOutMillis,
         instance,

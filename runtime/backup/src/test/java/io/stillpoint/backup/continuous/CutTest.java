@@ -131,8 +131,8 @@ class CutTest {
     RecoveryWindow longer = publish(first, 3_602);
     Cut cut = find(NO_LIMIT, longer, publish(second, 3_600));
 
-    assertFalse(cut.losesMuchOf(longer, null, at(3_700)));
-    assertTrue(cut.losesMuchOf(longer, null, at(100)));
+    assertFalse(cut.losesMuchOf(longer.latest(), null, at(3_700)));
+    assertTrue(cut.losesMuchOf(longer.latest(), null, at(100)));
   }
 
   @RepeatedTest(5)

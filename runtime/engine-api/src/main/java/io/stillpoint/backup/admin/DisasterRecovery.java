@@ -128,7 +128,8 @@ public interface DisasterRecovery {
    *
    * @param source the folder of the backup or archive
    * @param time the time of the data, or null
-   * @param leftOutMillis how much later its archive ends; null unless the data is of the plan's cut
+   * @param leftOutMillis how much later its latest data is; null unless the data is of the plan's
+   *     cut
    * @param settings the names of the settings that a DynamoDB restore would leave out
    * @param pausedTtl the TTL attribute, while TTL awaits {@link #resumeTtl}
    * @param job the ID for {@link Jobs}, while RESTORING
