@@ -93,9 +93,9 @@ class SnapshotCommandsTest {
 
     assertEquals(
         List.of(
-            new ExportRequest("000000000000", "Music", Path.of("/m"), 500, false, false),
+            new ExportRequest("000000000000", "Music", Path.of("/m"), 500, false, false, 0),
             ExportRequest.of("000000000000", "Music", null),
-            new ExportRequest("000000000000", "Music", Path.of("/m"), 0, true, false)),
+            new ExportRequest("000000000000", "Music", Path.of("/m"), 0, true, false, 0)),
         requests);
   }
 
@@ -128,7 +128,7 @@ class SnapshotCommandsTest {
   @Test
   void defaultFileCannotLeaveItsFolder() {
     TestShell shell = new TestShell(TestShell.stub(FileExports.class, Map.of()));
-    shell.assertFails("snapshot:export Music --account ../../etc/x");
+    shell.assertUsageError("snapshot:export Music --account ../../etc/x");
     shell.assertFails("snapshot:export ../Music");
   }
 

@@ -138,9 +138,9 @@ class TableCommandsTest {
           throw new AdminException("No table " + arguments[0] + "/" + arguments[1]);
         };
     assertEquals(
-        "No table 1/Musik\nDid you mean Music?",
+        "No table 111111111111/Musik\nDid you mean Music?",
         shell(Map.of("instanceOf", missing, "names", List.of("Music")))
-            .assertFails("table:describe Musik --account 1")
+            .assertFails("table:describe Musik --account 111111111111")
             .getMessage());
   }
 

@@ -5,7 +5,9 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** The {@code --account} option of commands that name a table. */
 public final class AccountOption {
@@ -16,10 +18,21 @@ public final class AccountOption {
   @Option(
       names = "--account",
       paramLabel = "ACCOUNT",
+      converter = TwelveDigits.class,
       description = "The account that owns the table (default: " + Caller.DEFAULT_ACCOUNT + ").")
   @Nullable String id;
 
-  /** Returns the selected account ID. */
+  static final class TwelveDigits implements ITypeConverter<String> {
+    @Override
+    public String convert(String text) {
+      if (!text.matches("\\d{12}")) {
+        throw new TypeConversionException("An account ID has 12 digits.");
+      }
+      return text;
+    }
+  }
+
+  /** Returns the selected account ID, which has 12 digits. */
   public String id() {
     return Objects.requireNonNullElse(id, Caller.DEFAULT_ACCOUNT);
   }

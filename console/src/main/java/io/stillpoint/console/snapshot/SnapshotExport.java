@@ -129,8 +129,8 @@ public final class SnapshotExport extends ShellCommand {
   }
 
   private Path defaultFile() {
-    // A remote operator chooses both names, which must not lead out of the folder.
-    if (!table.matches("[\\w.-]+") || !account.id().matches("\\d{12}")) {
+    // A remote operator chooses the name, which must not lead out of the folder.
+    if (!table.matches("[\\w.-]+")) {
       throw AdminException.tableNotFound(account.id(), table);
     }
     Path folder = Path.of(context.getProperty("stillpoint.data"), "exports").toAbsolutePath();

@@ -24,9 +24,6 @@ abstract class ItemCommand extends ShellCommand {
   }
 
   final Items.Sender sender() {
-    if (!account.id().matches("\\d{12}")) {
-      throw usageError("An account ID has 12 digits.");
-    }
     return new Items.Sender(
         "shell", invoker().actor().user(), invoker().actor().address(), account.id());
   }

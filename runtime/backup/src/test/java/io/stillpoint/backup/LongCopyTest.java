@@ -85,7 +85,7 @@ class LongCopyTest extends BackupFixture {
 
   private ExportSummary export(int rate, Predicate<ExportSummary> progress) {
     return new FileExportAdmin(server.service, server.snapshots, format)
-        .export(new ExportRequest(ACCOUNT, TABLE, file, rate, false, false), progress);
+        .export(new ExportRequest(ACCOUNT, TABLE, file, rate, false, false, 0), progress);
   }
 
   private void deleteTable() {

@@ -21,7 +21,7 @@ record CopyWatch(Simulation simulation, Site site, TableName copy) {
     new MigrationCommands(simulation, site).start(copy);
     for (int attempt = 0; attempt < EXPORT_ATTEMPTS; attempt++) {
       var request =
-          new ExportRequest(copy.account(), copy.name(), null, 0, false, simulation.oneIn(2));
+          new ExportRequest(copy.account(), copy.name(), null, 0, false, simulation.oneIn(2), 0);
       Reply<ExportSummary> export =
           site.call(Snapshots.class, snapshots -> snapshots.export(request, progress -> true));
       simulation.log("export %s: %s", copy, export);

@@ -11,16 +11,15 @@ import io.stillpoint.backup.admin.DisasterRecovery.GroupRequest;
 import io.stillpoint.backup.continuous.ContinuousBackups;
 import io.stillpoint.backup.continuous.Cut;
 import io.stillpoint.backup.continuous.RecoveryWindow;
+import io.stillpoint.backup.continuous.TableArchives;
 import io.stillpoint.backup.request.BackupAdmin;
 import io.stillpoint.backup.request.BackupOperations;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.catalog.CallContext;
-import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.engine.feature.FeatureHost;
-import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
@@ -122,12 +121,7 @@ record GroupRestore(
     try {
       return tables
           .findIfPresent(TableRef.of(archived.name()), calls.get())
-          .map(TableInfo::definition)
-          .filter(table -> table.id().equals(archived.id()))
-          .filter(
-              table ->
-                  ChangeLogSettings.of(table).recoveryId()
-                      != ChangeLogSettings.of(archived).recoveryId())
+          .filter(existing -> TableArchives.wasDisabled(archived, existing.definition()))
           .isPresent();
     } catch (ServiceException | StorageException unavailable) {
       // A restore needs only the archive.

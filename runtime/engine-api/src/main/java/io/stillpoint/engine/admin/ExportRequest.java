@@ -27,19 +27,8 @@ public record ExportRequest(
     Objects.requireNonNull(table, "table");
   }
 
-  /** Creates a request for a table of unknown size. */
-  public ExportRequest(
-      String account,
-      String table,
-      @Nullable Path file,
-      long itemsPerSecond,
-      boolean anyOrder,
-      boolean logical) {
-    this(account, table, file, itemsPerSecond, anyOrder, logical, 0);
-  }
-
   /** Creates a request for an export in key order with no rate limit. */
   public static ExportRequest of(String account, String table, Path file) {
-    return new ExportRequest(account, table, file, 0, false, false);
+    return new ExportRequest(account, table, file, 0, false, false, 0);
   }
 }

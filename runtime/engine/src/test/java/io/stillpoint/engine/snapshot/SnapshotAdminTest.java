@@ -218,7 +218,7 @@ class SnapshotAdminTest {
     assertTrue(refusal.contains("--logical"), refusal);
     ExportSummary done =
         snapshots.export(
-            new ExportRequest(ACCOUNT, "Numbers", null, 0, false, true), progress -> true);
+            new ExportRequest(ACCOUNT, "Numbers", null, 0, false, true, 0), progress -> true);
     assertEquals(3000, done.items());
     assertEquals("logical copy (not of one instant)", done.marker());
   }
@@ -272,7 +272,7 @@ class SnapshotAdminTest {
     Path file = folder.resolve("numbers.jsonl");
     ExportSummary done =
         snapshots.export(
-            new ExportRequest(ACCOUNT, "Numbers", file, 0, true, false), progress -> true);
+            new ExportRequest(ACCOUNT, "Numbers", file, 0, true, false, 0), progress -> true);
     List<String> lines = Files.readAllLines(file);
     assertEquals("{\"Item\":{\"n\":{\"N\":\"1919\"}}}", lines.get(1), "the second that was loaded");
     assertEquals(Set.copyOf(Files.readAllLines(sorted)), Set.copyOf(lines));
@@ -326,7 +326,7 @@ class SnapshotAdminTest {
     return threads.submit(
         () ->
             snapshots.export(
-                new ExportRequest(ACCOUNT, "Numbers", folder.resolve("a"), 100, false, false),
+                new ExportRequest(ACCOUNT, "Numbers", folder.resolve("a"), 100, false, false, 0),
                 progress -> true));
   }
 
@@ -376,7 +376,8 @@ class SnapshotAdminTest {
             AdminException.class,
             () ->
                 snapshots.export(
-                    new ExportRequest(ACCOUNT, "Numbers", folder.resolve("a"), 500, false, false),
+                    new ExportRequest(
+                        ACCOUNT, "Numbers", folder.resolve("a"), 500, false, false, 0),
                     progress -> {
                       seen.add(progress);
                       return false;
@@ -397,7 +398,7 @@ class SnapshotAdminTest {
         AdminException.class,
         () ->
             snapshots.export(
-                new ExportRequest(ACCOUNT, "Numbers", folder.resolve("a"), 500, false, false),
+                new ExportRequest(ACCOUNT, "Numbers", folder.resolve("a"), 500, false, false, 0),
                 progress -> {
                   JobSummary running = admin.list().get(0);
                   assertEquals(progress.items(), running.progress().done());
@@ -450,7 +451,7 @@ class SnapshotAdminTest {
             AdminException.class,
             () ->
                 snapshots.export(
-                    new ExportRequest(ACCOUNT, "Numbers", file, 2000, false, false),
+                    new ExportRequest(ACCOUNT, "Numbers", file, 2000, false, false, 0),
                     progress -> write(file, "another's")));
     assertTrue(rejected.getMessage().contains("exists; choose another"), rejected.getMessage());
     assertEquals("another's", Files.readString(file));

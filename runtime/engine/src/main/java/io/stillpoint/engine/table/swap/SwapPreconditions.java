@@ -99,7 +99,9 @@ public final class SwapPreconditions {
     try (Lease<StorageEngine> lease = context.backends().lease(target)) {
       if (!lease.properties().durable() && !allowVolatile) {
         violations.add(
-            "'" + target + "' loses its tables when it stops. Add --volatile to use it anyway.");
+            "'"
+                + target
+                + "' loses its tables when it stops. To use it anyway, accept that (in the shell: --volatile).");
       }
       // An inactive copy left by an earlier swap is no conflict: it will be recreated.
       lease.service().tables(defaultDeadline()).stream()
