@@ -4,14 +4,10 @@ import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.command.AccountOption;
-import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.Document;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.command.TableKey;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
@@ -33,8 +29,6 @@ import picocli.CommandLine.Parameters;
       "  table:import Music /tmp/export --definition /tmp/music-table.json"
     })
 public final class TableImport extends JobCommand {
-  private static final int MAX_DEFINITION_BYTES = 1 << 20;
-
   @Parameters(index = "0", paramLabel = "NEW_TABLE", description = "The table to create.")
   String table;
 
@@ -51,7 +45,7 @@ public final class TableImport extends JobCommand {
       names = "--definition",
       paramLabel = "FILE",
       description = "A DescribeTable response or CreateTable request with the keys and indexes.")
-  @Nullable Path definition;
+  @Nullable Document definition;
 
   @Option(
       names = "--csv",
@@ -91,19 +85,8 @@ public final class TableImport extends JobCommand {
     if (key != null && definition == null) {
       return TableKey.toDefinition(key);
     } else if (definition != null && key == null) {
-      return readDefinition(definition);
+      return definition.text(invoker());
     }
     throw usageError("Specify either --key or --definition.");
-  }
-
-  private String readDefinition(Path definition) {
-    if (!definition.isAbsolute()) {
-      throw usageError("--definition needs an absolute path, because the server reads the file.");
-    }
-    try (InputStream in = Files.newInputStream(definition)) {
-      return new String(in.readNBytes(MAX_DEFINITION_BYTES), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      throw CommandException.failed(definition + " does not exist, or the server may not read it.");
-    }
   }
 }
