@@ -82,8 +82,10 @@ class OneCutTest extends DeploymentsFixture {
     addToAllAndWait();
     Path manifest = filesOf("Gamma", "archive.json").get(0);
     byte[] earlier = Files.readAllBytes(manifest);
-    server.engine.clock.advance(lag);
+    // Writers take the real time, so a transaction after the leap would be from a slow clock.
     addToAll();
+    server.engine.clock.advance(lag);
+    TABLES.forEach(table -> archive(server, table));
     last.run();
     saveAndLose(server);
     Files.write(manifest, earlier);
@@ -164,7 +166,8 @@ class OneCutTest extends DeploymentsFixture {
     loseWithGammaBehind(Duration.ofMinutes(5), () -> backUp(server, "Gamma"));
 
     assertActions("Alpha=BLOCKED Beta=BLOCKED Gamma=BLOCKED", recover(server, ALL));
-    recover(server, separately("Gamma"));
+    assertActions(
+        "Alpha=RESTORED Beta=RESTORED Gamma=RESTORED", recover(server, separately("Gamma")));
     assertTotals("2 2 2", "");
   }
 
