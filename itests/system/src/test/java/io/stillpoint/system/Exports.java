@@ -43,7 +43,8 @@ public final class Exports {
             file,
             itemsPerSecond,
             false,
-            false);
+            false,
+            0L);
     Object unused = snapshots.call("export", request, shouldContinue);
   }
 }
