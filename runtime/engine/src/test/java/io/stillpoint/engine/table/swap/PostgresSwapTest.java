@@ -1,5 +1,6 @@
 package io.stillpoint.engine.table.swap;
 
+import io.stillpoint.protocol.error.ServiceException;
 import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -283,6 +284,17 @@ class PostgresSwapTest {
           assertEquals(503, reply.status(), reply::text);
           assertFalse(reply.message().contains("recovery_epoch"), reply::text);
           return reply.message().contains("needs recovery");
+        });
+    // Once the server notices the loss, it withdraws the instance briefly, which outdates a plan.
+    await(
+        "the instance has been admitted again",
+        () -> {
+          try {
+            server.deployment.timelines.review("shared", defaultDeadline());
+          } catch (ServiceException withdrawn) {
+            return false;
+          }
+          return server.backends.isServing("shared");
         });
     assertNotEquals(
         "another",
