@@ -23,6 +23,11 @@ abstract class ItemCommand extends ShellCommand {
         Permission.ITEM_COMMANDS, isReadOnly() ? Permission.READ_ITEMS : Permission.EDIT_ITEMS);
   }
 
+  @Override
+  protected final boolean quotesItems() {
+    return true;
+  }
+
   final Items.Sender sender() {
     return new Items.Sender(
         "shell", invoker().actor().user(), invoker().actor().address(), account.id());

@@ -61,11 +61,6 @@ public final class PartiqlRun extends ItemCommand {
   }
 
   @Override
-  protected boolean quotesItems() {
-    return true;
-  }
-
-  @Override
   protected String execute() {
     Items items = require(itemService);
     Items.Query query = new Items.Query(statement, null, limit, nextToken);
