@@ -1,9 +1,14 @@
 package io.stillpoint.backup.continuous;
 
+import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.catalog.CallContext;
+import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.model.TableRef;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,8 +42,22 @@ public final class TableArchives {
     return new TableArchives(new Listing<>(kept, listing.damaged()), resolver, growing, now);
   }
 
-  /** Returns whether a table has disabled the recovery under which it was archived. */
-  public static boolean wasDisabled(TableDefinition archived, TableDefinition existing) {
+  /**
+   * Returns whether a table exists, and has disabled the recovery under which it was archived. A
+   * restore takes any archive of a table that it cannot reach, so that gives false. Blocks.
+   */
+  public static boolean wasDisabled(TableDefinition archived, TableApi tables, CallContext call) {
+    try {
+      return tables
+          .findIfPresent(TableRef.of(archived.name()), call)
+          .filter(existing -> wasDisabled(archived, existing.definition()))
+          .isPresent();
+    } catch (ServiceException | StorageException unavailable) {
+      return false;
+    }
+  }
+
+  private static boolean wasDisabled(TableDefinition archived, TableDefinition existing) {
     return archived.id().equals(existing.id())
         && ChangeLogSettings.of(archived).recoveryId()
             != ChangeLogSettings.of(existing).recoveryId();

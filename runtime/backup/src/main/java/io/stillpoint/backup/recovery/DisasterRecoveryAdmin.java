@@ -1,6 +1,5 @@
 package io.stillpoint.backup.recovery;
 
-import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.admin.DisasterRecovery;
@@ -21,8 +20,6 @@ import io.stillpoint.engine.deployment.signed.RecordEvidence;
 import io.stillpoint.engine.dynamodb.TableApi;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
-import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.model.RestoreTableToPointInTime;
 import io.stillpoint.protocol.model.TableRef;
@@ -99,19 +96,9 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
   }
 
   private boolean wasDisabled(@Nullable RecoveryWindow window, Deadline deadline) {
-    if (window == null) {
-      return false;
-    }
-    TableDefinition archived = window.table();
-    try {
-      return host.find(
-              TableRef.of(archived.name()), CallContext.forBackground(archived.account(), deadline))
-          .filter(existing -> TableArchives.wasDisabled(archived, existing.definition()))
-          .isPresent();
-    } catch (ServiceException | StorageException unavailable) {
-      // A restore also takes any archive of a table that it cannot reach.
-      return false;
-    }
+    return window != null
+        && TableArchives.wasDisabled(
+            window.table(), tables, CallContext.forBackground(window.table().account(), deadline));
   }
 
   private static List<DisasterRecovery.Archive> readArchives(

@@ -1,6 +1,5 @@
 package io.stillpoint.backup.recovery;
 
-import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupJob;
 import io.stillpoint.backup.BackupQueue;
@@ -23,7 +22,6 @@ import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
-import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.RestoreTableToPointInTime;
 import io.stillpoint.protocol.model.TableRef;
 import java.time.Instant;
@@ -113,20 +111,7 @@ record GroupRestore(
     Instant time = request.time();
     boolean reaches =
         time == null ? grows : window.contains(time) || (grows && time.isAfter(window.latest()));
-    return reaches && !wasDisabled(window.table());
-  }
-
-  /** An existing table cannot be restored from before its recovery was disabled. */
-  private boolean wasDisabled(TableDefinition archived) {
-    try {
-      return tables
-          .findIfPresent(TableRef.of(archived.name()), calls.get())
-          .filter(existing -> TableArchives.wasDisabled(archived, existing.definition()))
-          .isPresent();
-    } catch (ServiceException | StorageException unavailable) {
-      // A restore needs only the archive.
-      return false;
-    }
+    return reaches && !TableArchives.wasDisabled(window.table(), tables, calls.get());
   }
 
   private RecoveryWindow findArchive(String table) {

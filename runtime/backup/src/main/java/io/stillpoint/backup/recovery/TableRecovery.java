@@ -27,7 +27,6 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TablePath;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.TimeToLive;
-import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.json.JsonFields;
@@ -203,18 +202,8 @@ final class TableRecovery {
 
   private @Nullable TableInfo findExisting() {
     TableName name = choice.table();
-    try {
-      return context
-          .tables()
-          .find(
-              TableRef.of(name.name()),
-              CallContext.forBackground(name.account(), TableData.defaultDeadline()));
-    } catch (ServiceException e) {
-      if (e.type() != ErrorType.RESOURCE_NOT_FOUND) {
-        throw e;
-      }
-      return null;
-    }
+    CallContext call = CallContext.forBackground(name.account(), TableData.defaultDeadline());
+    return context.tables().findIfPresent(TableRef.of(name.name()), call).orElse(null);
   }
 
   private static boolean isRecoveredFrom(TableInfo table, RestoreSource source) {

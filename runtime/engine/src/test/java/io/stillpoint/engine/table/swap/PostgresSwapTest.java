@@ -1,6 +1,5 @@
 package io.stillpoint.engine.table.swap;
 
-import io.stillpoint.protocol.error.ServiceException;
 import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -26,6 +25,7 @@ import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.postgres.database.Address;
+import io.stillpoint.protocol.error.ServiceException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
