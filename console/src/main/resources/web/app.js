@@ -95,6 +95,7 @@ function frame({ page, view, account, name, title }) {
   const banner = error
     ? notice('bad', el('strong', error), ' Showing the last known state while the console reconnects.')
     : page.view !== HealthPage && healthBanner();
+  const openDialog = dialog();
   return [
     topBar(page),
     el('main.stack',
@@ -103,7 +104,7 @@ function frame({ page, view, account, name, title }) {
       el(title === page.title ? 'h1.unseen' : 'h1', { tabindex: -1 }, title),
       banner,
       h(view, { key: path(), account, name })),
-    dialog && h(Modal, null, dialog),
+    openDialog && h(Modal, null, openDialog),
   ];
 }
 

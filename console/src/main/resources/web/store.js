@@ -154,10 +154,14 @@ export async function signOut() {
   await read('session');
 }
 
-/** @type {?import('preact').VNode} The open dialog. */
-export let dialog = null;
+/** @type {() => ?import('preact').VNode<any>} Returns the open dialog. */
+export let dialog = () => null;
 
-export function showDialog(node) {
-  dialog = node;
+/** Shows a dialog that follows the resources. `build` must return a new node each time, or Preact does not draw it. */
+export function showLiveDialog(build) {
+  dialog = build;
   changed();
 }
+
+/** Shows a dialog that polling does not change. */
+export const showDialog = (node) => showLiveDialog(() => node);

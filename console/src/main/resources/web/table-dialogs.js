@@ -3,7 +3,7 @@
 import { Form, close } from './dialogs.js';
 import * as format from './format.js';
 import { mayEdit } from './item-dialogs.js';
-import { get, post, showDialog, use } from './store.js';
+import { get, post, showDialog, showLiveDialog, use } from './store.js';
 import { Component, button, el, h } from './ui.js';
 
 /**
@@ -216,4 +216,4 @@ class ChangeTable extends Component {
 }
 
 export const changeTableButton = (account, description, settings) => mayEdit() && description.TableStatus === 'ACTIVE'
-  && button('Change table', () => showDialog(h(ChangeTable, { account, opened: { description, settings } })));
+  && button('Change table', () => showLiveDialog(() => h(ChangeTable, { account, opened: { description, settings } })));

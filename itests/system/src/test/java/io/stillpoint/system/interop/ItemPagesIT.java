@@ -307,6 +307,23 @@ class ItemPagesIT {
   }
 
   @Test
+  void openDialogOffersWhatAppliesAfterAnotherClientHasChangedTheTable() throws Exception {
+    createTable("Timers");
+    visit("Timers", "No item matches");
+    browser.click("Change table");
+    browser.select("change", "Turn on time to live");
+
+    call(
+        "UpdateTimeToLive",
+        "Timers",
+        "'TimeToLiveSpecification':{'Enabled':true,'AttributeName':'until'}");
+
+    browser.awaitText("this no longer applies");
+    browser.select("change", "Turn off time to live");
+    browser.awaitText("Items no longer expire by \"until\"");
+  }
+
+  @Test
   void linkRestoresChosenColumnsAndPage() throws Exception {
     browser.click("Columns");
     browser.click("None");
