@@ -31,9 +31,11 @@ public final class Programs {
     Path log = Files.createTempFile("program", ".log");
     Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
-      boolean succeeded = process.waitFor(5, TimeUnit.MINUTES) && process.exitValue() == 0;
+      boolean ended = process.waitFor(5, TimeUnit.MINUTES);
       String output = Files.readString(log);
-      assertTrue(succeeded, builder.command().get(0) + " failed:\n" + output);
+      String program = builder.command().get(0);
+      assertTrue(ended, program + " has not ended after five minutes:\n" + output);
+      assertTrue(process.exitValue() == 0, program + " failed:\n" + output);
       return output;
     } finally {
       kill(process);

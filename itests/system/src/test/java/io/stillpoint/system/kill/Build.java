@@ -57,7 +57,8 @@ record Build(Path root, Path distribution) {
     if (!Files.exists(archive)) {
       Path source = Files.createDirectories(folder.resolve("source"));
       String script =
-          "git -C \"$0\" archive $1 | tar -x && mvn -ntp -q package -DskipTests -pl runtime/launcher -am"
+          "git -C \"$0\" archive $1 | tar -x"
+              + " && mvn -ntp -q package -DskipTests -P '!analysis' -pl runtime/launcher -am"
               + " && mv runtime/launcher/target/stillpoint-0.1.0.tar.gz \"$2\"";
       Programs.run(
           new ProcessBuilder(
