@@ -193,7 +193,7 @@ class UpdateIT {
             jars.resolve("older.jar"),
             Map.of(
                 "Bundle-Version",
-                "0.1.0",
+                "9.0.5",
                 "Import-Package",
                 "io.stillpoint.api.bytes;version=\"[0.1,1)\","
                     + "io.stillpoint.api.storage;version=\"[0.1,0.2)\""));
@@ -220,7 +220,7 @@ class UpdateIT {
               rejectionOf(unresolvable));
           assertEquals(
               SQLITE
-                  + " 0.1.0 cannot run in this server. It was built for storage contract 0.1, but "
+                  + " 9.0.5 cannot run in this server. It was built for storage contract 0.1, but "
                   + "this server implements 1.2; install a bundle built for 1.2. Nothing was "
                   + "changed.",
               rejectionOf(older));
