@@ -233,14 +233,13 @@ class SecuredNodeTest {
               storage,
               table,
               Stream.of(0, 1)
-                  .map(
-                      i ->
-                          Change.put(
-                              table.id(),
-                              Spaces.ITEMS,
-                              keys.get(i).key(),
-                              Expectation.unchanged(old.get(i)),
-                              next)));
+                  .map(i ->
+                      Change.put(
+                          table.id(),
+                          Spaces.ITEMS,
+                          keys.get(i).key(),
+                          Expectation.unchanged(old.get(i)),
+                          next)));
       if (outcome instanceof CommitOutcome.Applied) {
         done++;
       } else {

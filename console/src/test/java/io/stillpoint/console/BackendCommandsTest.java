@@ -52,7 +52,8 @@ class BackendCommandsTest {
         local     sqlite   SERVING  yes   yes      sqlite 0.1.0
         pg                 FAILED         no
 
-        pg:  No route to host.""",
+        pg:  No route to host.\
+        """,
         shell.run("backend:list"));
     shell.assertPrints(
         "instance:diag pg", "Reason: No route to host.\nNext step: If this lasts, fix the cause");

@@ -41,11 +41,10 @@ class CommandsTest {
             "backend:uninstall sqlite", "The plugin manager is not running",
             "console:revoke", "The admin listener is not running",
             "health:check", "The health monitor is not running")
-        .forEach(
-            (line, expected) -> {
-              String message = shell.assertFails(line).getMessage();
-              assertTrue(message.startsWith(expected), message);
-            });
+        .forEach((line, expected) -> {
+          String message = shell.assertFails(line).getMessage();
+          assertTrue(message.startsWith(expected), message);
+        });
   }
 
   @Test
@@ -137,11 +136,10 @@ class CommandsTest {
       descriptor
           .lines()
           .filter(line -> line.contains("<reference ") && !line.contains("io.stillpoint.console."))
-          .forEach(
-              line ->
-                  assertTrue(
-                      line.contains("cardinality=\"0..1\"") && line.contains("policy=\"dynamic\""),
-                      type + " would disappear with a service: " + line));
+          .forEach(line ->
+              assertTrue(
+                  line.contains("cardinality=\"0..1\"") && line.contains("policy=\"dynamic\""),
+                  type + " would disappear with a service: " + line));
     }
   }
 

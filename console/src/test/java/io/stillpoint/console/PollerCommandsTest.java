@@ -59,7 +59,8 @@ class PollerCommandsTest {
 
         TRIGGERED BY                     TIMES
         Scheduled table or index change     11
-        Backend instance changed             7""",
+        Backend instance changed             7\
+        """,
         shell.run("poller:status"));
     shell.assertPrints("poller:status --json", "\"snapshot\":{\"id\":3,\"purpose\":\"export\"}");
     shell.assertPrints("poller:status --json", "\"session\":\"pid 7 pg_dump\",\"snapshot\":null");

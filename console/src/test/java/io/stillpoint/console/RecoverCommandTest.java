@@ -216,7 +216,8 @@ class RecoverCommandTest {
         """
         The plan is incomplete.
           The keys could not be examined: The instance 'pg' is unavailable; see health:check.
-          The contents of 'pg' could not be examined; see instance:diag pg.""",
+          The contents of 'pg' could not be examined; see instance:diag pg.\
+        """,
         shell.assertFails("recover --yes").output());
   }
 

@@ -49,17 +49,19 @@ class SnapshotCommandsTest {
     assertTrue(
         text.matches(
             """
-        ID  TABLE  INSTANCE  SNAPSHOT TIME +AGE  ITEMS READ  ITEMS/S  PURPOSE
-         3  Music  local     1970-01-01T00:00:00Z  \\d+ h \\d+ min +120 +40  export to /m
+            ID  TABLE  INSTANCE  SNAPSHOT TIME +AGE  ITEMS READ  ITEMS/S  PURPOSE
+             3  Music  local     1970-01-01T00:00:00Z  \\d+ h \\d+ min +120 +40  export to /m
 
-        INSTANCE  FREE PERMITS  STORAGE
-        local     3 of 4        Log size: 8.0 KiB"""),
+            INSTANCE  FREE PERMITS  STORAGE
+            local     3 of 4        Log size: 8.0 KiB\
+            """),
         text);
     assertEquals(
         """
         [{"id":3,"account":"1","table":"Music","instance":"local",\
         "openedAt":"1970-01-01T00:00:00Z","items":120,"itemsPerSecond":40.4,\
-        "purpose":"export to /m"}]""",
+        "purpose":"export to /m"}]\
+        """,
         shell.run("snapshot:list --json"));
   }
 
@@ -86,7 +88,8 @@ class SnapshotCommandsTest {
         File:             /m
         Order:            by key
         Snapshot time:    1970-01-01T00:00:00Z
-        Database marker:  kind text""",
+        Database marker:  kind text\
+        """,
         shell.run("snapshot:export Music /m --rate 500"));
     shell.assertPrints("snapshot:export Music --discard", "Read: 1,200 items");
     shell.assertPrints("snapshot:export --any-order Music /m", "Order: unordered");

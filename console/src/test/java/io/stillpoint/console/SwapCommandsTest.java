@@ -87,12 +87,14 @@ class SwapCommandsTest {
         Music local moving to pg copying, 50% of 2,000 items, 250 items/s, about 4 s left \
         1,000 items (87.9 KiB) + 7 changes 12 ms
 
-        Run swap:status Music --wait to follow the progress.""");
+        Run swap:status Music --wait to follow the progress.\
+        """);
     shell.assertPrints(
         "swap:status Music --wait",
         """
         The old copy is kept as of cutover. Run swap:finish Music to delete it,
-        or swap:back Music to catch it up and move the table back.""");
+        or swap:back Music to catch it up and move the table back.\
+        """);
     shell.assertPrints("swap:status Music --json", "\"done\":1000,\"total\":2000");
     shell.assertPrints("swap:status Music --json", "\"perSecond\":250,\"secondsLeft\":4");
     shell.assertPrints("swap:status Music --wait", "WRITE PAUSE CHANGED SINCE CUTOVER");

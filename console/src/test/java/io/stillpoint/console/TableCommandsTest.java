@@ -33,7 +33,8 @@ class TableCommandsTest {
        "GlobalSecondaryIndexes":[{"IndexName":"ByYear","IndexStatus":"CREATING",
          "KeySchema":[{"AttributeName":"Year","KeyType":"HASH"},
            {"AttributeName":"Artist","KeyType":"HASH"}],"Projection":{"ProjectionType":"ALL"},
-         "ItemCount":7,"IndexSizeBytes":90}]}}""";
+         "ItemCount":7,"IndexSizeBytes":90}]}}\
+      """;
 
   private static TestShell shell(Map<String, ?> results) {
     return new TestShell(
@@ -69,7 +70,8 @@ class TableCommandsTest {
         """
         NAME    INSTANCE  STATUS       INDEXES    ITEMS     SIZE  PROBLEM
         Music   local     ACTIVE             1       12  3.3 KiB
-        Orders  pg        UNAVAILABLE  unknown  unknown  unknown  Connecting.""",
+        Orders  pg        UNAVAILABLE  unknown  unknown  unknown  Connecting.\
+        """,
         shell.run("table:list"));
     shell.assertPrints("table:list --json", "\"name\":\"Orders\",\"instance\":\"pg\"");
     shell.assertPrints("table:list --json", "\"bytes\":3400");
@@ -102,7 +104,8 @@ class TableCommandsTest {
         Stream:               KEYS_ONLY
 
         INDEX   TYPE    STATUS    PARTITION KEY         PROJECTION  ITEMS  SIZE
-        ByYear  global  CREATING  Year (N), Artist (S)  ALL             7  90 B""",
+        ByYear  global  CREATING  Year (N), Artist (S)  ALL             7  90 B\
+        """,
         shell.run("table:describe Music"));
     assertEquals(DESCRIPTION, shell.run("table:describe Music --json"));
   }
@@ -114,7 +117,8 @@ class TableCommandsTest {
         {"Table":{"VectorIndexes":[{"IndexName":"Similar","IndexStatus":"ACTIVE","Dimensions":2,
          "VectorAttribute":{"AttributeName":"Embedding"},"DistanceFunction":"COSINE",
          "SearchSchema":[{"AttributeName":"Team","SearchSchemaElementType":"HASH"},
-          {"AttributeName":"Year","SearchSchemaElementType":"INLINE_FILTER"}]}]}}""";
+          {"AttributeName":"Year","SearchSchemaElementType":"INLINE_FILTER"}]}]}}\
+        """;
     shell(Map.of("describeJson", description, "instanceOf", "local"))
         .assertPrints("table:describe Notes", "Similar vector ACTIVE Team Embedding (2, COSINE)");
   }
@@ -124,7 +128,8 @@ class TableCommandsTest {
     String description =
         """
         {"Table":{"OnDemandThroughput":{"MaxWriteRequestUnits":50},
-         "WarmThroughput":{"ReadUnitsPerSecond":12000,"WriteUnitsPerSecond":4000}}}""";
+         "WarmThroughput":{"ReadUnitsPerSecond":12000,"WriteUnitsPerSecond":4000}}}\
+        """;
     shell(Map.of("describeJson", description, "instanceOf", "local"))
         .assertPrints(
             "table:describe Music",
@@ -160,7 +165,8 @@ class TableCommandsTest {
         pg                   unknown  Connecting.
 
         To delete these permanently:
-          table:reclaim local t_1_items t_1_other""",
+          table:reclaim local t_1_items t_1_other\
+        """,
         shell(Map.of("orphans", orphans)).run("table:orphans"));
   }
 

@@ -159,9 +159,8 @@ public final class MongoInstance extends RemoteInstance<MongoInstance.Session> {
   private void serve(Database database, DatabaseMonitor monitor) {
     List<Gauge> gauges =
         snapshotLifetime
-            .map(
-                lifetime ->
-                    new Gauge("snapshot_lifetime_ms", lifetime.toMillis(), "Snapshot lifetime"))
+            .map(lifetime ->
+                new Gauge("snapshot_lifetime_ms", lifetime.toMillis(), "Snapshot lifetime"))
             .stream()
             .toList();
     Session session =

@@ -79,9 +79,8 @@ class ShardedTest extends TableFixture {
     load(Spaces.ITEMS, KEYS, 20);
     return cluster.shards().stream()
         .map(shard -> onShard(shard).getCollection(tableCollections().get(0), BsonDocument.class))
-        .map(
-            part ->
-                EntryDocuments.decode("", part.find(EntryDocuments.inSpace(0)).first(), Fetch.KEYS))
+        .map(part ->
+            EntryDocuments.decode("", part.find(EntryDocuments.inSpace(0)).first(), Fetch.KEYS))
         .map(entry -> entry.key().partition().utf8())
         .toList();
   }
@@ -241,11 +240,9 @@ class ShardedTest extends TableFixture {
 
     Change[] deletes =
         entries.stream()
-            .map(
-                entry ->
-                    Change.delete(
-                            table.id(), Spaces.PENDING, entry.key(), Expectation.unchanged(entry))
-                        .ownedBy(key("head")))
+            .map(entry ->
+                Change.delete(table.id(), Spaces.PENDING, entry.key(), Expectation.unchanged(entry))
+                    .ownedBy(key("head")))
             .toArray(Change[]::new);
     assertInstanceOf(Applied.class, commit(storage, deletes[0]));
     assertInstanceOf(CommitOutcome.Mismatch.class, commit(storage, deletes));
@@ -450,13 +447,8 @@ class ShardedTest extends TableFixture {
         "{aggregate: 1, cursor: {}, pipeline: [{$currentOp: {localOps: true, idleSessions: true}}, {$match: {appName: 'stillpoint:%s', 'transaction.numParticipants': 2}}]}"
             .formatted(database);
     return cluster.routers().stream()
-        .filter(
-            host ->
-                !cluster
-                    .adminAt(host, command)
-                    .getDocument("cursor")
-                    .getArray("firstBatch")
-                    .isEmpty())
+        .filter(host ->
+            !cluster.adminAt(host, command).getDocument("cursor").getArray("firstBatch").isEmpty())
         .findFirst()
         .orElseThrow();
   }

@@ -41,12 +41,14 @@ class StoredFormatTest {
         FROM pg_class WHERE relnamespace = 'stillpoint'::regnamespace
       UNION ALL SELECT concat_ws(' ', proname, xmin)
         FROM pg_proc WHERE pronamespace = 'stillpoint'::regnamespace
-      ORDER BY 1""";
+      ORDER BY 1\
+      """;
 
   private static final String WITHOUT_REPLICA_IDENTITY =
       """
       SELECT relname FROM pg_class WHERE relnamespace = 'stillpoint'::regnamespace
-        AND relkind = 'r' AND pg_get_replica_identity_index(oid) IS NULL""";
+        AND relkind = 'r' AND pg_get_replica_identity_index(oid) IS NULL\
+      """;
 
   private final String data = TestServer.createDatabase();
   private final List<String> databases = new ArrayList<>(List.of(data));

@@ -79,12 +79,11 @@ class LateCallTest {
           started
               .storage()
               .commit(batch, SqliteFixture.inSeconds(10))
-              .thenRun(
-                  () -> {
-                    if (Thread.currentThread() != test) {
-                      hold();
-                    }
-                  })
+              .thenRun(() -> {
+                if (Thread.currentThread() != test) {
+                  hold();
+                }
+              })
               .toCompletableFuture();
       while (held.getCount() > 0 && !after.isDone()) {
         Thread.onSpinWait();
@@ -120,14 +119,13 @@ class LateCallTest {
             + " (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 20000) SELECT i FROM n");
     SqliteFixture started = SqliteFixture.serving(settings());
     Thread copy =
-        new Thread(
-            () -> {
-              try {
-                started.instance.copies().copyTo(folder.resolve("copy.db"), bytes -> hold());
-              } catch (java.io.IOException | RuntimeException e) {
-                // Expected: closing the instance aborts the copy.
-              }
-            });
+        new Thread(() -> {
+          try {
+            started.instance.copies().copyTo(folder.resolve("copy.db"), bytes -> hold());
+          } catch (java.io.IOException | RuntimeException e) {
+            // Expected: closing the instance aborts the copy.
+          }
+        });
     copy.start();
     assertTrue(held.await(10, TimeUnit.SECONDS), "the copy reports progress");
     assertSuccessorServesAfterRelease(started);

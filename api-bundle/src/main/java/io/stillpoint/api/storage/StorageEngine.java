@@ -186,9 +186,8 @@ public interface StorageEngine {
     Map<Integer, List<Entry>> derived = new TreeMap<>();
     for (LoadedItem item : items) {
       item.derived()
-          .forEach(
-              (space, entry) ->
-                  derived.computeIfAbsent(space, key -> new ArrayList<>()).add(entry));
+          .forEach((space, entry) ->
+              derived.computeIfAbsent(space, key -> new ArrayList<>()).add(entry));
     }
     load(table, Spaces.ITEMS, items.stream().map(LoadedItem::item).toList(), deadline);
     derived.forEach((space, entries) -> load(table, space, entries, deadline));

@@ -91,17 +91,16 @@ public final class Definitions {
         .read(table.table())
         .copy()
         .orTimeout(deadline.remainingNanos(), TimeUnit.NANOSECONDS)
-        .handle(
-            (record, failure) -> {
-              if (failure != null) {
-                throw CqlErrors.translate(failure);
-              }
-              CommitOutcome.Stale stale = staleness(table, record);
-              if (stale != null) {
-                throw stale.exception();
-              }
-              return null;
-            });
+        .handle((record, failure) -> {
+          if (failure != null) {
+            throw CqlErrors.translate(failure);
+          }
+          CommitOutcome.Stale stale = staleness(table, record);
+          if (stale != null) {
+            throw stale.exception();
+          }
+          return null;
+        });
   }
 
   /**
@@ -125,13 +124,12 @@ public final class Definitions {
     Deadline recentUntil = Deadline.after(RECENT);
     return rows.beginGet(CatalogRows.RowName.table(table), Deadline.after(READ_TIMEOUT))
         .thenApply(TableRecord::decode)
-        .whenComplete(
-            (record, failure) -> {
-              if (record == null) {
-                cache.remove(table);
-              } else {
-                cache.put(table, new Cached(record, recentUntil));
-              }
-            });
+        .whenComplete((record, failure) -> {
+          if (record == null) {
+            cache.remove(table);
+          } else {
+            cache.put(table, new Cached(record, recentUntil));
+          }
+        });
   }
 }

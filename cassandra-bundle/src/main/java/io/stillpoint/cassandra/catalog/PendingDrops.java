@@ -64,9 +64,8 @@ public final class PendingDrops implements DropQueue {
   public List<PendingDrop> pendingDrops(Deadline deadline) {
     return rows.tables(deadline).stream()
         .filter(record -> !record.removedSpaces().isEmpty())
-        .map(
-            record ->
-                new PendingDrop(record.table().id(), record.dropAt() - System.currentTimeMillis()))
+        .map(record ->
+            new PendingDrop(record.table().id(), record.dropAt() - System.currentTimeMillis()))
         .toList();
   }
 

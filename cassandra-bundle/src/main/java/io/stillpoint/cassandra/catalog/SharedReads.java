@@ -42,15 +42,14 @@ final class SharedReads<K, V> {
     var unused =
         reader
             .apply(key)
-            .whenComplete(
-                (value, failure) -> {
-                  if (failure == null) {
-                    result.complete(value);
-                  } else {
-                    result.completeExceptionally(failure);
-                  }
-                  startNext(key);
-                });
+            .whenComplete((value, failure) -> {
+              if (failure == null) {
+                result.complete(value);
+              } else {
+                result.completeExceptionally(failure);
+              }
+              startNext(key);
+            });
   }
 
   private void startNext(K key) {

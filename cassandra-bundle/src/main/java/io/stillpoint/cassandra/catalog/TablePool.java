@@ -100,10 +100,9 @@ public record TablePool(Database database, CatalogRows rows, int limit) {
 
   private static boolean sharesTable(TableRecord record, Space space) {
     return record.placements().entrySet().stream()
-        .anyMatch(
-            placed ->
-                placed.getValue().equals(space.cqlTable())
-                    && record.baseId() + placed.getKey() != space.id());
+        .anyMatch(placed ->
+            placed.getValue().equals(space.cqlTable())
+                && record.baseId() + placed.getKey() != space.id());
   }
 
   /** Returns whether a CQL table that was once assigned has left the pool and may be dropped. */

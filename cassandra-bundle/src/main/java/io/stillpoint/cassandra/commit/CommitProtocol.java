@@ -250,13 +250,12 @@ public final class CommitProtocol implements AutoCloseable {
    */
   public CompletionStage<StoredRow> beginRead(RowKey key, BlockingCalls calls, Deadline deadline) {
     return select(key, deadline)
-        .thenCompose(
-            row -> {
-              if (row.lock() != null) {
-                return calls.submit(deadline, () -> read(List.of(key), deadline).get(key));
-              }
-              return row.justPublished() ? Stages.completed(row) : select(key, deadline);
-            });
+        .thenCompose(row -> {
+          if (row.lock() != null) {
+            return calls.submit(deadline, () -> read(List.of(key), deadline).get(key));
+          }
+          return row.justPublished() ? Stages.completed(row) : select(key, deadline);
+        });
   }
 
   private CompletionStage<StoredRow> select(RowKey key, Deadline deadline) {
@@ -291,12 +290,11 @@ public final class CommitProtocol implements AutoCloseable {
             row.announced().values().stream().filter(write -> pending.owns(write.row())).toList(),
             deadline);
         row.batches()
-            .forEach(
-                (batch, locked) -> {
-                  if (locked.stream().anyMatch(pending::owns)) {
-                    finisher.recover(batch, locked, deadline);
-                  }
-                });
+            .forEach((batch, locked) -> {
+              if (locked.stream().anyMatch(pending::owns)) {
+                finisher.recover(batch, locked, deadline);
+              }
+            });
       }
     }
     definitions.forget(pending.table().id());

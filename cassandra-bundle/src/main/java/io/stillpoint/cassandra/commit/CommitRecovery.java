@@ -65,13 +65,12 @@ final class CommitRecovery {
               : 0;
       previous.put(row.server(), new Observation(row, unchanged));
       row.batches()
-          .forEach(
-              (batch, locked) -> {
-                if (before != null && before.row().batches().containsKey(batch)) {
-                  finisher.recover(batch, locked, deadline);
-                  decider.finished(batch);
-                }
-              });
+          .forEach((batch, locked) -> {
+            if (before != null && before.row().batches().containsKey(batch)) {
+              finisher.recover(batch, locked, deadline);
+              decider.finished(batch);
+            }
+          });
       revokeAbandoned(row, deadline);
       if (unchanged >= RETIRE_AFTER_PASSES) {
         commits.retire(row, deadline);

@@ -128,15 +128,14 @@ public final class Database implements AutoCloseable {
       requireRunning(deadline);
       start
           .get()
-          .whenComplete(
-              (result, failure) -> {
-                inFlight.remove(reply);
-                if (failure == null) {
-                  reply.complete(result);
-                } else {
-                  reply.completeExceptionally(CqlErrors.translate(failure));
-                }
-              });
+          .whenComplete((result, failure) -> {
+            inFlight.remove(reply);
+            if (failure == null) {
+              reply.complete(result);
+            } else {
+              reply.completeExceptionally(CqlErrors.translate(failure));
+            }
+          });
     } catch (RuntimeException e) {
       inFlight.remove(reply);
       reply.completeExceptionally(CqlErrors.translate(e));
@@ -164,13 +163,12 @@ public final class Database implements AutoCloseable {
     }
     Duration timeout = driverTimeout(deadline);
     return toStatement(request)
-        .thenCompose(
-            statement ->
-                session.executeAsync(
-                    statement
-                        .setConsistencyLevel(request.consistency())
-                        .setIdempotent(!conditional)
-                        .setTimeout(timeout)));
+        .thenCompose(statement ->
+            session.executeAsync(
+                statement
+                    .setConsistencyLevel(request.consistency())
+                    .setIdempotent(!conditional)
+                    .setTimeout(timeout)));
   }
 
   private static Duration driverTimeout(Deadline deadline) {
@@ -184,10 +182,9 @@ public final class Database implements AutoCloseable {
     List<CompletableFuture<BoundStatement>> parts =
         request.parts().stream().map(part -> bind(request.table(), part)).toList();
     return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            unused ->
-                BatchStatement.newInstance(BatchType.UNLOGGED)
-                    .addAll(parts.stream().map(CompletableFuture::join).toList()));
+        .thenApply(unused ->
+            BatchStatement.newInstance(BatchType.UNLOGGED)
+                .addAll(parts.stream().map(CompletableFuture::join).toList()));
   }
 
   private CompletableFuture<BoundStatement> bind(String table, Request.Part part) {

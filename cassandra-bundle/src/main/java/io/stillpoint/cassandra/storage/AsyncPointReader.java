@@ -45,21 +45,17 @@ record AsyncPointReader(
     // An absent entry or a failure may be due to the table's deletion, so both need a fresh check.
     return read.handle(
             (cell, failure) -> !consistent && cell != null && definitions.isRecent(table))
-        .thenCompose(
-            trusted ->
-                trusted
-                    ? read
-                    : definitions.beginVerify(table, deadline).thenCompose(unused -> read))
+        .thenCompose(trusted ->
+            trusted ? read : definitions.beginVerify(table, deadline).thenCompose(unused -> read))
         .thenApply(cell -> Collections.singletonList(StoredRow.decode(key, cell)));
   }
 
   private CompletionStage<Bytes> readFromOneReplica(RowKey key, Deadline deadline) {
     return database
         .send(key.bind(SELECT_ENTRY).consistent(false), deadline)
-        .thenApply(
-            reply -> {
-              Row row = ReplyLimits.requireSmall(reply).one();
-              return row == null ? null : Cql.blob(row, 0);
-            });
+        .thenApply(reply -> {
+          Row row = ReplyLimits.requireSmall(reply).one();
+          return row == null ? null : Cql.blob(row, 0);
+        });
   }
 }

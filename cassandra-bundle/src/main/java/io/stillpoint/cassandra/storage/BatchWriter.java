@@ -83,10 +83,8 @@ record BatchWriter(PointReader points, CommitProtocol protocol, OutboxLanes lane
     derived.forEach(change -> intents.add(change, batch.writeId()));
     guarded.forEach(intents::lockOwner);
     Map<RowKey, StoredRow> rows = read(tables, consumed, deadline);
-    consumed.forEach(
-        delete ->
-            intents.addConsumed(
-                delete, Lookups.require(rows, tables.row(delete)), batch.writeId()));
+    consumed.forEach(delete ->
+        intents.addConsumed(delete, Lookups.require(rows, tables.row(delete)), batch.writeId()));
 
     List<Intent> planned = intents.build();
     if (planned.size() == 1 && owners.size() == 1 && guarded.isEmpty() && consumed.isEmpty()) {
@@ -178,11 +176,10 @@ record BatchWriter(PointReader points, CommitProtocol protocol, OutboxLanes lane
     puts.add(Change.put(table, space, item.key(), Expectation.any(), item.value()));
     loaded
         .derived()
-        .forEach(
-            (into, entry) ->
-                puts.add(
-                    Change.put(table, into, entry.key(), Expectation.any(), entry.value())
-                        .ownedBy(item.key())));
+        .forEach((into, entry) ->
+            puts.add(
+                Change.put(table, into, entry.key(), Expectation.any(), entry.value())
+                    .ownedBy(item.key())));
     return puts;
   }
 }

@@ -226,10 +226,9 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
     }
     ReadKey key = keys.get(0);
     return Stages.recover(
-        Stages.call(
-            () ->
-                asyncPoints.read(
-                    revisions.get(0), table.space(key.space()), key.key(), consistent, deadline)),
+        Stages.call(() ->
+            asyncPoints.read(
+                revisions.get(0), table.space(key.space()), key.key(), consistent, deadline)),
         failure ->
             failure instanceof TurnNeededException
                 ? readOnThread(revisions, keys, consistent, deadline)

@@ -84,10 +84,9 @@ final class RowScanner implements RowSource {
       Deadline deadline) {
     List<RowScanner> all =
         slices.stream()
-            .map(
-                slice ->
-                    new RowScanner(
-                        database, space, List.of(slice), slices.size(), consistent, deadline))
+            .map(slice ->
+                new RowScanner(
+                    database, space, List.of(slice), slices.size(), consistent, deadline))
             .toList();
     return new MergedRows(all, backwards);
   }

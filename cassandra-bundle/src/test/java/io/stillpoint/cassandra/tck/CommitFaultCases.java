@@ -233,10 +233,8 @@ abstract class CommitFaultCases extends ContractTest {
     CassandraUnderTest cassandra = (CassandraUnderTest) backendUnderTest();
     cassandra
         .query("SELECT server FROM KS.commits")
-        .forEach(
-            row ->
-                cassandra.query(
-                    "DELETE FROM KS.commits WHERE server = ? IF EXISTS", row.getUuid(0)));
+        .forEach(row ->
+            cassandra.query("DELETE FROM KS.commits WHERE server = ? IF EXISTS", row.getUuid(0)));
     decision.fail();
     raise.join().resume();
     assertInstanceOf(CommitOutcome.Unknown.class, outcome.join(), "[DDB-12/retired]");

@@ -59,11 +59,10 @@ abstract class KeyspaceCases extends ContractTest {
             "CONNECTING: .*No Cassandra node is reachable.*",
             "tlsRootCertificate=/missing.pem",
             "FAILED: .*not a readable PEM file.*")
-        .forEach(
-            (setting, expected) -> {
-              String status = CassandraInstances.firstStatus(cassandra().settings(setting));
-              assertTrue(status.matches(expected), status);
-            });
+        .forEach((setting, expected) -> {
+          String status = CassandraInstances.firstStatus(cassandra().settings(setting));
+          assertTrue(status.matches(expected), status);
+        });
   }
 
   @Test
@@ -109,13 +108,12 @@ abstract class KeyspaceCases extends ContractTest {
 
   private long rowsWithKey(EntryKey key) {
     return Stream.of("entries_0", "entries_1", "queues", "request_tokens", "auxiliary")
-        .mapToLong(
-            table ->
-                cassandra()
-                    .query(
-                        "SELECT k FROM KS." + table + " WHERE key = ? ALLOW FILTERING",
-                        ByteBuffer.wrap(key.joined().array()))
-                    .size())
+        .mapToLong(table ->
+            cassandra()
+                .query(
+                    "SELECT k FROM KS." + table + " WHERE key = ? ALLOW FILTERING",
+                    ByteBuffer.wrap(key.joined().array()))
+                .size())
         .sum();
   }
 
@@ -159,12 +157,11 @@ abstract class KeyspaceCases extends ContractTest {
     StoredTable table = createTable("Mixed");
     List<Entry> entries =
         IntStream.range(0, 90)
-            .mapToObj(
-                i ->
-                    new Entry(
-                        key("p", "%02d".formatted(i)),
-                        WriteId.fresh(),
-                        Bytes.wrap(new byte[i < 32 ? 1 : 400_000])))
+            .mapToObj(i ->
+                new Entry(
+                    key("p", "%02d".formatted(i)),
+                    WriteId.fresh(),
+                    Bytes.wrap(new byte[i < 32 ? 1 : 400_000])))
             .toList();
     storage().load(table.at(), Spaces.ITEMS, entries, Deadline.after(TIMEOUT));
     Page page =

@@ -75,15 +75,14 @@ abstract class LayoutCases extends ContractTest {
     try (CassandraUnderTest.OpenInstance peer = cassandra.open(Interceptor.NONE)) {
       List<Change> puts =
           IntStream.range(0, 200)
-              .mapToObj(
-                  i ->
-                      Change.put(
-                              table.id(),
-                              Spaces.PENDING,
-                              keys.get(2 * i + 1),
-                              Expectation.any(),
-                              text("x"))
-                          .ownedBy(key("owner", "")))
+              .mapToObj(i ->
+                  Change.put(
+                          table.id(),
+                          Spaces.PENDING,
+                          keys.get(2 * i + 1),
+                          Expectation.any(),
+                          text("x"))
+                      .ownedBy(key("owner", "")))
               .toList();
       assertInstanceOf(
           CommitOutcome.Applied.class,

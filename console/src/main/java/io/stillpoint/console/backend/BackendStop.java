@@ -83,7 +83,8 @@ public final class BackendStop extends ShellCommand {
       throw CommandException.failed(
           """
           Cannot stop %s: the in-memory tables of %s would be lost permanently.
-          %s Add --discard to stop it anyway."""
+          %s Add --discard to stop it anyway.\
+          """
               .formatted(name, Formats.names(inMemory), affected));
     }
     if (instances.stream().anyMatch(BackendSummary::home) && !allowHome) {
@@ -91,7 +92,8 @@ public final class BackendStop extends ShellCommand {
           """
           Cannot stop %s: it provides the home instance. Without it, tables cannot be created,
           deleted or listed, and tables that this server has not used yet cannot be found.
-          %s Add --yes to stop it anyway."""
+          %s Add --yes to stop it anyway.\
+          """
               .formatted(name, affected));
     }
   }

@@ -190,18 +190,17 @@ public final class InstanceDiag extends ReadOnlyCommand {
     fields.field("Bundle", diagnosis.bundle());
     diagnosis
         .configuration()
-        .ifPresent(
-            configured ->
-                fields
-                    .field("Configuration", configured.pid())
-                    .field(
-                        "Owner",
-                        configured
-                            .owner()
-                            .filter(owner -> owner.kind() != Owner.Kind.FILE)
-                            .map(Owner::name))
-                    .field("File", configured.file())
-                    .field("Configured keys", String.join(", ", configured.keys())));
+        .ifPresent(configured ->
+            fields
+                .field("Configuration", configured.pid())
+                .field(
+                    "Owner",
+                    configured
+                        .owner()
+                        .filter(owner -> owner.kind() != Owner.Kind.FILE)
+                        .map(Owner::name))
+                .field("File", configured.file())
+                .field("Configured keys", String.join(", ", configured.keys())));
     return fields
         .field("Component problems", String.join(" ", diagnosis.componentProblems()))
         .field("Next step", diagnosis.nextStep())

@@ -46,14 +46,13 @@ public final class ArchiveList extends ReadOnlyCommand {
     SourceStore from = source.resolve(invoker(), configurationService);
     return output.render(
         require(disasterRecoveryService).archives(from).stream()
-            .filter(
-                archive ->
-                    table == null
-                        || List.of(
-                                archive.table(),
-                                archive.account() + "/" + archive.table(),
-                                archive.id())
-                            .contains(table))
+            .filter(archive ->
+                table == null
+                    || List.of(
+                            archive.table(),
+                            archive.account() + "/" + archive.table(),
+                            archive.id())
+                        .contains(table))
             .toList(),
         ArchiveList::format);
   }

@@ -56,9 +56,8 @@ public record Invoker(
         needed.stream()
             .filter(permission -> !may(permission))
             // The grant to edit items includes that to read them.
-            .filter(
-                permission ->
-                    permission != Permission.READ_ITEMS || !needed.contains(Permission.EDIT_ITEMS))
+            .filter(permission ->
+                permission != Permission.READ_ITEMS || !needed.contains(Permission.EDIT_ITEMS))
             .sorted()
             .map(Permission::source)
             .toList();

@@ -40,9 +40,8 @@ public final class Services {
    * @throws CommandException if the service is not registered; the message names the provider
    */
   public static <S> S require(Optional<S> reference, Provider provider) {
-    return reference.orElseThrow(
-        () ->
-            CommandException.failed(
-                provider.subject + " is not running. See log/stillpoint.log in the data folder."));
+    return reference.orElseThrow(() ->
+        CommandException.failed(
+            provider.subject + " is not running. See log/stillpoint.log in the data folder."));
   }
 }

@@ -40,10 +40,9 @@ abstract class ConfigurationCommand extends ShellCommand {
 
   static String format(List<SettingDescription> settings) {
     return settings.stream()
-        .map(
-            each ->
-                "%s%s\n    %s\n    Use %s."
-                    .formatted(each.key(), qualifier(each), each.description(), each.allowed()))
+        .map(each ->
+            "%s%s\n    %s\n    Use %s."
+                .formatted(each.key(), qualifier(each), each.description(), each.allowed()))
         .collect(Collectors.joining("\n"));
   }
 

@@ -50,10 +50,9 @@ public final class InstanceChange extends ConfigurationCommand {
     String warnings =
         snapshotService.map(Snapshots::list).orElse(List.of()).stream()
             .filter(snapshot -> snapshot.instance().equals(name))
-            .map(
-                snapshot ->
-                    "\nWarning: the instance's restart ends the snapshot of '%s' (%s). Check job:list."
-                        .formatted(snapshot.table(), snapshot.purpose()))
+            .map(snapshot ->
+                "\nWarning: the instance's restart ends the snapshot of '%s' (%s). Check job:list."
+                    .formatted(snapshot.table(), snapshot.purpose()))
             .collect(Collectors.joining());
     return change() + warnings;
   }

@@ -38,16 +38,15 @@ public final class InstanceList extends ReadOnlyCommand {
 
   private static String format(List<SharedConfiguration.InstanceSummary> instances) {
     TextTable table = new TextTable("INSTANCE", "BACKEND", "OWNER", "SETTINGS");
-    instances.forEach(
-        each ->
-            table.row(
-                each.name(),
-                each.backend(),
-                ConfigurationCommand.names(each.owners()),
-                (each.inEffect() ? "" : "(not in effect) ")
-                    + each.settings().entrySet().stream()
-                        .map(Object::toString)
-                        .collect(Collectors.joining(" "))));
+    instances.forEach(each ->
+        table.row(
+            each.name(),
+            each.backend(),
+            ConfigurationCommand.names(each.owners()),
+            (each.inEffect() ? "" : "(not in effect) ")
+                + each.settings().entrySet().stream()
+                    .map(Object::toString)
+                    .collect(Collectors.joining(" "))));
     return instances.isEmpty() ? "No instances. Run instance:add to add one." : table.toString();
   }
 }

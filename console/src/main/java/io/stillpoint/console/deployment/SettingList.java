@@ -36,12 +36,11 @@ public final class SettingList extends ReadOnlyCommand {
 
   private static String format(List<SharedConfiguration.SettingSummary> settings) {
     TextTable table = new TextTable("SETTING", "OWNER", "VALUE");
-    settings.forEach(
-        each ->
-            table.row(
-                each.key(),
-                ConfigurationCommand.names(each.owners()),
-                each.value().orElse("(not in effect)")));
+    settings.forEach(each ->
+        table.row(
+            each.key(),
+            ConfigurationCommand.names(each.owners()),
+            each.value().orElse("(not in effect)")));
     return settings.isEmpty()
         ? "Nothing is set. Run setting:help to see the keys."
         : table.toString();

@@ -97,9 +97,8 @@ public final class BackgroundWorkCheck implements HealthCheck {
 
   private static String describeHolders(PollerStatus.Drop drop) {
     return drop.holders().stream()
-        .map(
-            holder ->
-                holder.snapshot().map(open -> "snapshot " + open.id()).orElse(holder.session()))
+        .map(holder ->
+            holder.snapshot().map(open -> "snapshot " + open.id()).orElse(holder.session()))
         .collect(Collectors.joining(", "));
   }
 }

@@ -39,21 +39,20 @@ public final class CertificatesCheck implements HealthCheck, MetricSource {
   public Result execute() {
     ResultLog log = new ResultLog();
     Listeners.running(context)
-        .forEach(
-            (name, status) -> {
-              if (!status.certificates().isEmpty()) {
-                log.add(checkChain(name, status.certificates()));
-              }
-              if (status.tlsProblem().isPresent()) {
-                log.add(
-                    new ResultLog.Entry(
-                        WARN,
-                        name
-                            + ": "
-                            + status.tlsProblem().get()
-                            + " The previous certificate stays in use, but the next start will fail."));
-              }
-            });
+        .forEach((name, status) -> {
+          if (!status.certificates().isEmpty()) {
+            log.add(checkChain(name, status.certificates()));
+          }
+          if (status.tlsProblem().isPresent()) {
+            log.add(
+                new ResultLog.Entry(
+                    WARN,
+                    name
+                        + ": "
+                        + status.tlsProblem().get()
+                        + " The previous certificate stays in use, but the next start will fail."));
+          }
+        });
     return log.iterator().hasNext() ? new Result(log) : new Result(OK, "No listener uses TLS");
   }
 
@@ -98,12 +97,11 @@ public final class CertificatesCheck implements HealthCheck, MetricSource {
   public List<Metric> metrics() {
     List<Metric> metrics = new ArrayList<>();
     Listeners.running(context)
-        .forEach(
-            (name, status) -> {
-              if (!status.certificates().isEmpty()) {
-                addTls(metrics, Map.of("listener", name), status);
-              }
-            });
+        .forEach((name, status) -> {
+          if (!status.certificates().isEmpty()) {
+            addTls(metrics, Map.of("listener", name), status);
+          }
+        });
     return metrics;
   }
 

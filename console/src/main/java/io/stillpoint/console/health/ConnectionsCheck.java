@@ -32,23 +32,22 @@ public final class ConnectionsCheck implements HealthCheck, MetricSource {
   public Result execute() {
     ResultLog log = new ResultLog();
     Listeners.running(context)
-        .forEach(
-            (name, status) -> {
-              String detail =
-                  "%s: %s of %s in use"
-                      .formatted(
-                          name, Formats.count(status.connections()), Formats.count(status.limit()));
-              log.add(
-                  status.connections() < NEARLY_FULL * status.limit()
-                      ? new ResultLog.Entry(OK, detail)
-                      : new ResultLog.Entry(
-                          WARN,
-                          detail
-                              + ". At the limit, idle clients are evicted or new ones rejected. Look for a client that leaks connections"
-                              + (name.equals("admin")
-                                  ? "."
-                                  : ", or raise maxConnections and the limit on open files.")));
-            });
+        .forEach((name, status) -> {
+          String detail =
+              "%s: %s of %s in use"
+                  .formatted(
+                      name, Formats.count(status.connections()), Formats.count(status.limit()));
+          log.add(
+              status.connections() < NEARLY_FULL * status.limit()
+                  ? new ResultLog.Entry(OK, detail)
+                  : new ResultLog.Entry(
+                      WARN,
+                      detail
+                          + ". At the limit, idle clients are evicted or new ones rejected. Look for a client that leaks connections"
+                          + (name.equals("admin")
+                              ? "."
+                              : ", or raise maxConnections and the limit on open files.")));
+        });
     return log.iterator().hasNext() ? new Result(log) : new Result(OK, "No listener is running");
   }
 
@@ -56,30 +55,28 @@ public final class ConnectionsCheck implements HealthCheck, MetricSource {
   public List<Metric> metrics() {
     List<Metric> metrics = new ArrayList<>();
     Listeners.running(context)
-        .forEach(
-            (name, status) -> {
-              Map<String, String> labels = Map.of("listener", name);
-              metrics.add(
-                  new Metric("connections_open", "Open connections", labels, status.connections()));
-              metrics.add(
-                  new Metric("connections_limit", "Maximum connections", labels, status.limit()));
-              metrics.add(
-                  new Metric(
-                      "connections_rejected_total",
-                      "Connections rejected for overload",
-                      labels,
-                      (double) status.rejected()));
-              status
-                  .evictions()
-                  .forEach(
-                      (reason, count) ->
-                          metrics.add(
-                              new Metric(
-                                  "evictions_total",
-                                  "Clients evicted to stay within a limit",
-                                  Map.of("listener", name, "reason", reason),
-                                  count.doubleValue())));
-            });
+        .forEach((name, status) -> {
+          Map<String, String> labels = Map.of("listener", name);
+          metrics.add(
+              new Metric("connections_open", "Open connections", labels, status.connections()));
+          metrics.add(
+              new Metric("connections_limit", "Maximum connections", labels, status.limit()));
+          metrics.add(
+              new Metric(
+                  "connections_rejected_total",
+                  "Connections rejected for overload",
+                  labels,
+                  (double) status.rejected()));
+          status
+              .evictions()
+              .forEach((reason, count) ->
+                  metrics.add(
+                      new Metric(
+                          "evictions_total",
+                          "Clients evicted to stay within a limit",
+                          Map.of("listener", name, "reason", reason),
+                          count.doubleValue())));
+        });
     return metrics;
   }
 }

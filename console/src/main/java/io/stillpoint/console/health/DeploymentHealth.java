@@ -22,21 +22,19 @@ public final class DeploymentHealth {
     Map<CheckResult, List<String>> elsewhere = new LinkedHashMap<>();
     for (Servers.Summary server : others) {
       findingsOf(server)
-          .forEach(
-              finding ->
-                  elsewhere
-                      .computeIfAbsent(finding, key -> new ArrayList<>())
-                      .add(ServersCheck.nameOf(server)));
+          .forEach(finding ->
+              elsewhere
+                  .computeIfAbsent(finding, key -> new ArrayList<>())
+                  .add(ServersCheck.nameOf(server)));
     }
     List<CheckResult> combined = new ArrayList<>(own);
-    elsewhere.forEach(
-        (finding, servers) -> {
-          String where = (combined.remove(finding) ? "also " : "only ") + Formats.names(servers);
-          combined.removeIf(result -> result.ok() && result.check().equals(finding.check()));
-          combined.add(
-              new CheckResult(
-                  finding.check(), false, finding.status(), finding.detail() + " (" + where + ")"));
-        });
+    elsewhere.forEach((finding, servers) -> {
+      String where = (combined.remove(finding) ? "also " : "only ") + Formats.names(servers);
+      combined.removeIf(result -> result.ok() && result.check().equals(finding.check()));
+      combined.add(
+          new CheckResult(
+              finding.check(), false, finding.status(), finding.detail() + " (" + where + ")"));
+    });
     combined.sort(
         Comparator.comparing(CheckResult::status).reversed().thenComparing(CheckResult::check));
     return combined;
@@ -48,9 +46,8 @@ public final class DeploymentHealth {
     for (CheckResult result : results) {
       List<CheckResult> same =
           results.stream()
-              .filter(
-                  other ->
-                      other.status() == result.status() && other.detail().equals(result.detail()))
+              .filter(other ->
+                  other.status() == result.status() && other.detail().equals(result.detail()))
               .toList();
       if (result.ok() || same.size() == 1) {
         merged.add(result);
@@ -77,13 +74,12 @@ public final class DeploymentHealth {
 
   private static List<CheckResult> findingsOf(Servers.Summary server) {
     return server.activity().findings().stream()
-        .map(
-            each ->
-                new CheckResult(
-                    each.check(),
-                    false,
-                    each.failed() ? CheckResult.Status.FAILED : CheckResult.Status.WARNING,
-                    each.detail()))
+        .map(each ->
+            new CheckResult(
+                each.check(),
+                false,
+                each.failed() ? CheckResult.Status.FAILED : CheckResult.Status.WARNING,
+                each.detail()))
         .toList();
   }
 }

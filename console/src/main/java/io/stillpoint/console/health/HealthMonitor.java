@@ -126,12 +126,9 @@ public final class HealthMonitor implements Servers.HealthSource {
     return new Servers.Health(
         status,
         bad.stream()
-            .map(
-                result ->
-                    new Servers.Finding(
-                        result.check(),
-                        result.status() == CheckResult.Status.FAILED,
-                        result.detail()))
+            .map(result ->
+                new Servers.Finding(
+                    result.check(), result.status() == CheckResult.Status.FAILED, result.detail()))
             .toList());
   }
 
@@ -168,11 +165,10 @@ public final class HealthMonitor implements Servers.HealthSource {
     List<BackendSummary> instances = backends.map(Backends::list).orElse(List.of());
     String place = "the check '" + InstancesCheck.NAME + "'";
     return results.stream()
-        .map(
-            result ->
-                causes.contains(result)
-                    ? result
-                    : result.withDetail(Outages.abbreviate(result.detail(), instances, place)))
+        .map(result ->
+            causes.contains(result)
+                ? result
+                : result.withDetail(Outages.abbreviate(result.detail(), instances, place)))
         .toList();
   }
 

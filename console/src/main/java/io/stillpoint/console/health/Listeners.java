@@ -20,19 +20,18 @@ final class Listeners {
   /** Returns the running listeners by name. Other checks report those that are not running. */
   static Map<String, ListenerStatus> running(BundleContext context) {
     Map<String, ListenerStatus> running = new TreeMap<>();
-    SERVICES.forEach(
-        (name, type) -> {
-          ServiceReference<?> reference = context.getServiceReference(type);
-          if (reference != null && context.getService(reference) instanceof Supplier<?> listener) {
-            try {
-              if (listener.get() instanceof Map<?, ?> values && !values.isEmpty()) {
-                running.put(name, ListenerStatus.fromMap(values));
-              }
-            } finally {
-              context.ungetService(reference);
-            }
+    SERVICES.forEach((name, type) -> {
+      ServiceReference<?> reference = context.getServiceReference(type);
+      if (reference != null && context.getService(reference) instanceof Supplier<?> listener) {
+        try {
+          if (listener.get() instanceof Map<?, ?> values && !values.isEmpty()) {
+            running.put(name, ListenerStatus.fromMap(values));
           }
-        });
+        } finally {
+          context.ungetService(reference);
+        }
+      }
+    });
     return running;
   }
 }

@@ -77,10 +77,9 @@ public final class ServersCheck implements HealthCheck {
       }
     }
     return byDifference.entrySet().stream()
-        .map(
-            each ->
-                "This server and %s differ in %s. Unless a rollout or an upgrade is under way, run backend:update or setting:set, or correct their files."
-                    .formatted(Formats.names(each.getValue()), Formats.names(each.getKey())))
+        .map(each ->
+            "This server and %s differ in %s. Unless a rollout or an upgrade is under way, run backend:update or setting:set, or correct their files."
+                .formatted(Formats.names(each.getValue()), Formats.names(each.getKey())))
         .toList();
   }
 

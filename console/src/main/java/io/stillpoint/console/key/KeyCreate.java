@@ -91,12 +91,12 @@ public final class KeyCreate extends ShellCommand {
 
   private String format(AccessKeys.Created key) {
     return """
-        Created the %s key '%s' in account %s. Every request must be signed.
-        Store the secret now; it cannot be shown again.
+    Created the %s key '%s' in account %s. Every request must be signed.
+    Store the secret now; it cannot be shown again.
 
-        export AWS_ACCESS_KEY_ID=%s
-        export AWS_SECRET_ACCESS_KEY=%s
-        """
+    export AWS_ACCESS_KEY_ID=%s
+    export AWS_SECRET_ACCESS_KEY=%s
+    """
         .formatted(role, name, account, key.accessKeyId(), key.secretAccessKey());
   }
 

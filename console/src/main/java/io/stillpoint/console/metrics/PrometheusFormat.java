@@ -108,14 +108,13 @@ public final class PrometheusFormat {
                 Collectors.groupingBy(
                     metric -> PREFIX + metric.name().replaceFirst("_total$", "")));
     List<MetricSnapshot> families = new ArrayList<>();
-    byName.forEach(
-        (name, series) -> {
-          try {
-            families.add(family(name, series));
-          } catch (IllegalArgumentException e) {
-            LOG.info("Skipped the metric {}: {}", name, e.getMessage());
-          }
-        });
+    byName.forEach((name, series) -> {
+      try {
+        families.add(family(name, series));
+      } catch (IllegalArgumentException e) {
+        LOG.info("Skipped the metric {}: {}", name, e.getMessage());
+      }
+    });
     return families;
   }
 
@@ -163,16 +162,14 @@ public final class PrometheusFormat {
     Metric first = series.get(0);
     if (first.name().endsWith("_total")) {
       var counter = CounterSnapshot.builder().name(name).help(first.description());
-      values.forEach(
-          (labels, value) ->
-              counter.dataPoint(
-                  CounterDataPointSnapshot.builder().labels(labels).value(value).build()));
+      values.forEach((labels, value) ->
+          counter.dataPoint(
+              CounterDataPointSnapshot.builder().labels(labels).value(value).build()));
       return counter.build();
     }
     var gauge = GaugeSnapshot.builder().name(name).help(first.description());
-    values.forEach(
-        (labels, value) ->
-            gauge.dataPoint(GaugeDataPointSnapshot.builder().labels(labels).value(value).build()));
+    values.forEach((labels, value) ->
+        gauge.dataPoint(GaugeDataPointSnapshot.builder().labels(labels).value(value).build()));
     return gauge.build();
   }
 

@@ -71,18 +71,16 @@ public final class ServerMetrics {
     metrics.add(new Metric("backend_slots", "Long-operation slots", labels, details.slots()));
     details
         .freePermits()
-        .ifPresent(
-            free ->
-                metrics.add(
-                    new Metric(
-                        "backend_free_permits", "Free snapshot permits", labels, (double) free)));
+        .ifPresent(free ->
+            metrics.add(
+                new Metric(
+                    "backend_free_permits", "Free snapshot permits", labels, (double) free)));
     details
         .freeSlots()
-        .ifPresent(
-            free ->
-                metrics.add(
-                    new Metric(
-                        "backend_free_slots", "Free long-operation slots", labels, (double) free)));
+        .ifPresent(free ->
+            metrics.add(
+                new Metric(
+                    "backend_free_slots", "Free long-operation slots", labels, (double) free)));
     for (Gauge gauge : details.gauges()) {
       double value = gauge.value() / (gauge.name().endsWith("_ms") ? 1000.0 : 1.0);
       metrics.add(
@@ -120,24 +118,22 @@ public final class ServerMetrics {
             "index_backfills", "Unfinished index backfills", Map.of(), status.backfills().size()));
     status
         .lastPass()
-        .ifPresent(
-            time ->
-                metrics.add(
-                    new Metric(
-                        "poller_last_pass_age_seconds",
-                        "Time since the last reconciliation pass",
-                        Map.of(),
-                        secondsSince(time))));
+        .ifPresent(time ->
+            metrics.add(
+                new Metric(
+                    "poller_last_pass_age_seconds",
+                    "Time since the last reconciliation pass",
+                    Map.of(),
+                    secondsSince(time))));
     status
         .wakes()
-        .forEach(
-            (reason, count) ->
-                metrics.add(
-                    new Metric(
-                        "poller_wakes_total",
-                        "Poller wake-ups",
-                        Map.of("reason", reason),
-                        count.doubleValue())));
+        .forEach((reason, count) ->
+            metrics.add(
+                new Metric(
+                    "poller_wakes_total",
+                    "Poller wake-ups",
+                    Map.of("reason", reason),
+                    count.doubleValue())));
     double oldestDrop =
         status.drops().stream().mapToDouble(drop -> secondsSince(drop.since())).max().orElse(0);
     metrics.add(
@@ -172,13 +168,12 @@ public final class ServerMetrics {
         .recentResults()
         .forEach(result -> worst.merge(result.check(), result.status().level(), Math::max));
     return worst.entrySet().stream()
-        .map(
-            check ->
-                new Metric(
-                    "health_status",
-                    "Result of a health check: 0 OK, 1 warning, 2 failed",
-                    Map.of("check", check.getKey()),
-                    check.getValue()))
+        .map(check ->
+            new Metric(
+                "health_status",
+                "Result of a health check: 0 OK, 1 warning, 2 failed",
+                Map.of("check", check.getKey()),
+                check.getValue()))
         .toList();
   }
 

@@ -28,11 +28,10 @@ abstract class ComparisonCommand extends MigrationCommand {
     tables.forEach(table -> start(migrations, table));
     return render(
         tables.stream()
-            .map(
-                table ->
-                    noWait
-                        ? migrations.find(account.id(), table)
-                        : awaitFollowing(migrations, account.id(), table))
+            .map(table ->
+                noWait
+                    ? migrations.find(account.id(), table)
+                    : awaitFollowing(migrations, account.id(), table))
             .toList());
   }
 }

@@ -93,9 +93,8 @@ abstract class MigrationCommand extends ShellCommand {
           formatItems(each.progress()),
           each.lag().isZero() ? "" : Formats.duration(each.lag()),
           each.compared()
-              .map(
-                  time ->
-                      Formats.time(time) + ", " + Formats.count(each.differences()) + " repaired")
+              .map(time ->
+                  Formats.time(time) + ", " + Formats.count(each.differences()) + " repaired")
               .orElse(""));
       notes.field(each.table(), each.problem());
       each.notes().forEach(note -> notes.field(each.table(), note));

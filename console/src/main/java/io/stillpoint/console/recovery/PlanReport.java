@@ -52,9 +52,8 @@ public record PlanReport(
       for (Remedy remedy : finding.remedies()) {
         boolean selected =
             steps.stream()
-                .anyMatch(
-                    step ->
-                        step.subject().equals(finding.subject()) && step.remedy().equals(remedy));
+                .anyMatch(step ->
+                    step.subject().equals(finding.subject()) && step.remedy().equals(remedy));
         Map<String, String> extended = new TreeMap<>(choices);
         extended.put(finding.subject(), remedy.name());
         offers.add(

@@ -167,9 +167,8 @@ public final class PolicyExplain extends ReadOnlyCommand {
     TextTable context = new TextTable("CONDITION KEY", "VALUES");
     check
         .context()
-        .forEach(
-            (name, values) ->
-                context.row(name, values.isEmpty() ? "(absent)" : String.join(", ", values)));
+        .forEach((name, values) ->
+            context.row(name, values.isEmpty() ? "(absent)" : String.join(", ", values)));
     TextTable statements = new TextTable("EFFECT", "STATEMENT");
     for (AccessDecisions.Statement statement : check.statements()) {
       statements.row(statement.effect(), statement.name() + ":");

@@ -35,9 +35,8 @@ public final class RoleShow extends RoleCommand {
     role.tags().forEach((tag, value) -> lines.add("Tag: " + tag + "=" + value));
     summary.problem().ifPresent(problem -> lines.add("Unusable on this server: " + problem));
     role.policies()
-        .forEach(
-            (policy, json) ->
-                lines.add("\nPolicy " + policy + ":").add(Json.read(json).toPrettyString()));
+        .forEach((policy, json) ->
+            lines.add("\nPolicy " + policy + ":").add(Json.read(json).toPrettyString()));
     role.trust()
         .ifPresent(json -> lines.add("\nTrust policy:").add(Json.read(json).toPrettyString()));
     return Formats.printable(lines.toString());

@@ -151,9 +151,8 @@ public final class PollerStatusCommand extends ReadOnlyCommand {
   private static TextTable wakes(PollerStatus status) {
     TextTable table = new TextTable("TRIGGERED BY", "#TIMES");
     new TreeMap<>(status.wakes())
-        .forEach(
-            (reason, count) ->
-                table.row(WAKE_REASONS.getOrDefault(reason, reason), Formats.count(count)));
+        .forEach((reason, count) ->
+            table.row(WAKE_REASONS.getOrDefault(reason, reason), Formats.count(count)));
     return table;
   }
 }

@@ -26,9 +26,8 @@ public final class BatchLimitWarning {
   public static List<String> list(
       Optional<Backends> service, Stream<String> sources, String target) {
     return service
-        .map(
-            backends ->
-                sources.distinct().flatMap(source -> compare(backends, source, target)).toList())
+        .map(backends ->
+            sources.distinct().flatMap(source -> compare(backends, source, target)).toList())
         .orElse(List.of());
   }
 

@@ -23,13 +23,8 @@ final class ItemText {
   static String escape(String text) {
     return UNPRINTABLE
         .matcher(text)
-        .replaceAll(
-            found ->
-                found
-                    .group()
-                    .chars()
-                    .mapToObj("\\\\u%04x"::formatted)
-                    .collect(Collectors.joining()));
+        .replaceAll(found ->
+            found.group().chars().mapToObj("\\\\u%04x"::formatted).collect(Collectors.joining()));
   }
 
   private static String map(JsonNode attributes) {

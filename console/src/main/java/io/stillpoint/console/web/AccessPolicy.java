@@ -179,20 +179,16 @@ final class AccessPolicy {
     String token = exchange.bearerToken();
     return sessions
         .userOf(token)
-        .map(
-            user ->
-                Invoker.remote(
-                    actor(user, audience, exchange),
-                    sessions.isForDevelopment() ? DEVELOPER_PERMISSIONS : SESSION_PERMISSIONS))
-        .or(
-            () ->
-                remote
-                    .authenticate(token)
-                    .map(
-                        operator ->
-                            Invoker.remote(
-                                actor(operator.name(), audience, exchange),
-                                operator.permissions())));
+        .map(user ->
+            Invoker.remote(
+                actor(user, audience, exchange),
+                sessions.isForDevelopment() ? DEVELOPER_PERMISSIONS : SESSION_PERMISSIONS))
+        .or(() ->
+            remote
+                .authenticate(token)
+                .map(operator ->
+                    Invoker.remote(
+                        actor(operator.name(), audience, exchange), operator.permissions())));
   }
 
   static Actor actor(String user, Audience audience, WebExchange exchange) {

@@ -30,14 +30,10 @@ public final class ActionApi {
   }
 
   Handler onSwaps(Function<SwapRequest, Object> action) {
-    return Route.json(
-        request ->
-            action.apply(
-                new SwapRequest(
-                    request.body(),
-                    request.operator().actor(),
-                    require(swapService),
-                    backendService)));
+    return Route.json(request ->
+        action.apply(
+            new SwapRequest(
+                request.body(), request.operator().actor(), require(swapService), backendService)));
   }
 
   /** Runs a command without arguments. */
@@ -47,11 +43,10 @@ public final class ActionApi {
 
   /** Runs one of the instance commands, and leaves it to the page to follow the rollout. */
   Handler onInstance(String command, String... options) {
-    return Route.json(
-        request ->
-            Map.of(
-                "output",
-                shell.executeAs(request.operator(), command, arguments(request.body(), options))));
+    return Route.json(request ->
+        Map.of(
+            "output",
+            shell.executeAs(request.operator(), command, arguments(request.body(), options))));
   }
 
   private static String[] arguments(JsonNode body, String... options) {

@@ -91,12 +91,11 @@ public final class PluginApi {
 
   /** Runs a command with the upload that the request names. */
   Handler onUpload(String command) {
-    return Route.json(
-        request ->
-            withUpload(
-                uploadId(request),
-                request.settings(),
-                jar -> apply(request.operator(), command, jar, request.body())));
+    return Route.json(request ->
+        withUpload(
+            uploadId(request),
+            request.settings(),
+            jar -> apply(request.operator(), command, jar, request.body())));
   }
 
   Object inspectUpload(Request request) {

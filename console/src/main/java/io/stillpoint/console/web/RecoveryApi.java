@@ -72,14 +72,12 @@ public final class RecoveryApi {
 
   /** Runs a command that starts a job, and does not wait for the job. */
   Handler startJob(String command) {
-    return Route.json(
-        request -> {
-          JsonNode body = request.body();
-          List<String> options = new ArrayList<>(options(body));
-          options.add("--no-wait");
-          return runCommand(
-              request.operator(), command, options, operands(body, RecoveryApi::word));
-        });
+    return Route.json(request -> {
+      JsonNode body = request.body();
+      List<String> options = new ArrayList<>(options(body));
+      options.add("--no-wait");
+      return runCommand(request.operator(), command, options, operands(body, RecoveryApi::word));
+    });
   }
 
   private Object runCommand(

@@ -56,11 +56,10 @@ final class SessionApi {
     Optional<Sessions.Session> session =
         sessions
             .signIn(token)
-            .or(
-                () ->
-                    remote
-                        .authenticate(token)
-                        .map(operator -> new Sessions.Session(operator.name(), token)));
+            .or(() ->
+                remote
+                    .authenticate(token)
+                    .map(operator -> new Sessions.Session(operator.name(), token)));
     if (session.isEmpty()) {
       throw new HttpException(
           401, "This token is wrong, expired or already used. Run console:token again.");

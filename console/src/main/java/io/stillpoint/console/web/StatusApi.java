@@ -117,14 +117,13 @@ public final class StatusApi {
 
   /** Like {@link #shared}, for a source that takes the account and the table in the path. */
   Handler sharedOfTable(BiFunction<String, String, Object> source) {
-    return Route.json(
-        request -> {
-          // Clients choose these names, so their probes must not accumulate.
-          probes.values().removeIf(probe -> probe.hasExpired(MAX_AGE));
-          return probe(
-              request.exchange().path(),
-              () -> source.apply(request.parameter("account"), request.parameter("table")));
-        });
+    return Route.json(request -> {
+      // Clients choose these names, so their probes must not accumulate.
+      probes.values().removeIf(probe -> probe.hasExpired(MAX_AGE));
+      return probe(
+          request.exchange().path(),
+          () -> source.apply(request.parameter("account"), request.parameter("table")));
+    });
   }
 
   PluginApi.Status plugins(Request request) {
@@ -155,14 +154,13 @@ public final class StatusApi {
   List<Verified> verifications(String account, String name) {
     return probe("verifications", () -> require(verifierService).list()).stream()
         .filter(last -> last.account().equals(account) && last.table().equals(name))
-        .map(
-            last ->
-                new Verified(
-                    last.scope().label(),
-                    last.time(),
-                    last.items(),
-                    last.mismatches(),
-                    last.repaired()))
+        .map(last ->
+            new Verified(
+                last.scope().label(),
+                last.time(),
+                last.items(),
+                last.mismatches(),
+                last.repaired()))
         .toList();
   }
 
@@ -171,11 +169,10 @@ public final class StatusApi {
     String text = request.parameter("text").toLowerCase(Locale.ROOT);
     List<BackupSummary> matches =
         probe("backups", () -> require(backupService).list()).stream()
-            .filter(
-                backup ->
-                    String.join(":", backup.account(), backup.table(), backup.name())
-                        .toLowerCase(Locale.ROOT)
-                        .contains(text))
+            .filter(backup ->
+                String.join(":", backup.account(), backup.table(), backup.name())
+                    .toLowerCase(Locale.ROOT)
+                    .contains(text))
             .sorted(Comparator.comparing(BackupSummary::time).reversed())
             .toList();
     return new BackupPage(

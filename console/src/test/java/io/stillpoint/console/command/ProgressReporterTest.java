@@ -30,18 +30,17 @@ class ProgressReporterTest {
     CountDownLatch started = new CountDownLatch(1);
     CountDownLatch proceed = new CountDownLatch(1);
     FutureTask<Boolean> command =
-        new FutureTask<>(
-            () ->
-                reporter.run(
-                    "work",
-                    () -> {
-                      started.countDown();
-                      try {
-                        return proceed.await(20, TimeUnit.SECONDS);
-                      } catch (InterruptedException e) {
-                        return false;
-                      }
-                    }));
+        new FutureTask<>(() ->
+            reporter.run(
+                "work",
+                () -> {
+                  started.countDown();
+                  try {
+                    return proceed.await(20, TimeUnit.SECONDS);
+                  } catch (InterruptedException e) {
+                    return false;
+                  }
+                }));
     Thread caller = new Thread(command, "caller");
     caller.start();
     assertTrue(started.await(20, TimeUnit.SECONDS));
@@ -63,19 +62,18 @@ class ProgressReporterTest {
             "Working",
             ProgressBar.Unit.ITEMS);
     FutureTask<String> command =
-        new FutureTask<>(
-            () ->
-                blockedReporter.run(
-                    "work",
-                    () -> {
-                      while (paused.getCount() > 0) {
-                        blockedReporter.update(Progress.NONE);
-                        Thread.onSpinWait();
-                      }
-                      blockedReporter.update(Progress.NONE);
-                      done.countDown();
-                      return "result";
-                    }));
+        new FutureTask<>(() ->
+            blockedReporter.run(
+                "work",
+                () -> {
+                  while (paused.getCount() > 0) {
+                    blockedReporter.update(Progress.NONE);
+                    Thread.onSpinWait();
+                  }
+                  blockedReporter.update(Progress.NONE);
+                  done.countDown();
+                  return "result";
+                }));
     new Thread(command, "command").start();
     try {
       assertTrue(done.await(20, TimeUnit.SECONDS), "the task completes while the shell is blocked");

@@ -16,7 +16,8 @@ class TextTableTest {
         """
         NAME   ITEMS  STATUS
         Music      5  ACTIVE
-        Ä       1200  CREATING""",
+        Ä       1200  CREATING\
+        """,
         table.toString());
   }
 

@@ -185,11 +185,10 @@ class NewJobKindTest {
   @Test
   void progressNamesJobForInterruptedWait() {
     List<String> shown = new ArrayList<>();
-    ProgressBar.setDisplay(
-        (percent, text) -> {
-          shown.add(text);
-          throw new IOException("the shell has closed");
-        });
+    ProgressBar.setDisplay((percent, text) -> {
+      shown.add(text);
+      throw new IOException("the shell has closed");
+    });
     try {
       shell.assertFails("job:wait " + ID);
     } finally {

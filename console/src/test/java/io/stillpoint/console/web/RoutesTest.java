@@ -140,9 +140,8 @@ class RoutesTest {
     TestShell.Answer authenticate =
         arguments ->
             Stream.of(Caller.values())
-                .filter(
-                    each ->
-                        !each.permissions.isEmpty() && each.operatorToken().equals(arguments[0]))
+                .filter(each ->
+                    !each.permissions.isEmpty() && each.operatorToken().equals(arguments[0]))
                 .map(each -> new Operators.Operator(each.name(), each.permissions, Instant.EPOCH))
                 .findAny();
     TestShell.Answer nothing = arguments -> null;
@@ -185,12 +184,11 @@ class RoutesTest {
 
   @Test
   void servesExactlyTheExpectedCallers() {
-    EXPECTED.forEach(
-        (request, expected) ->
-            assertEquals(
-                EnumSet.copyOf(expected).stream().toList(),
-                Stream.of(Caller.values()).filter(caller -> isAllowed(request, caller)).toList(),
-                request));
+    EXPECTED.forEach((request, expected) ->
+        assertEquals(
+            EnumSet.copyOf(expected).stream().toList(),
+            Stream.of(Caller.values()).filter(caller -> isAllowed(request, caller)).toList(),
+            request));
   }
 
   @Test
@@ -198,11 +196,10 @@ class RoutesTest {
     assertEquals(
         List.of("GET /health/live", "GET /health/ready", "GET /metrics"),
         EXPECTED.keySet().stream()
-            .filter(
-                request ->
-                    EXPECTED.get(request).stream()
-                        .anyMatch(
-                            caller -> isAllowed(request, caller, "Origin", "https://evil.example")))
+            .filter(request ->
+                EXPECTED.get(request).stream()
+                    .anyMatch(
+                        caller -> isAllowed(request, caller, "Origin", "https://evil.example")))
             .toList());
   }
 

@@ -109,17 +109,16 @@ record BackupBenchmark(
         contender(
             "pg_dump",
             () ->
-                time(
-                    () ->
-                        runProgram(
-                            "pg_dump",
-                            "-Fc",
-                            "-Z6",
-                            "-t",
-                            relation,
-                            "-f",
-                            dump,
-                            postgres.database()))));
+                time(() ->
+                    runProgram(
+                        "pg_dump",
+                        "-Fc",
+                        "-Z6",
+                        "-t",
+                        relation,
+                        "-f",
+                        dump,
+                        postgres.database()))));
     String arn = backUp();
     report.evaluate(
         Goal.atLeast("Restore", "pg_restore", 0.6),

@@ -163,10 +163,8 @@ final class CassandraScalingBenchmark {
       clients.add(
           new FutureTask<>(
               () ->
-                  items.forEach(
-                      item ->
-                          operation.accept(
-                              storage, new EntryKey(Bytes.utf8("p" + item), Bytes.EMPTY))),
+                  items.forEach(item ->
+                      operation.accept(storage, new EntryKey(Bytes.utf8("p" + item), Bytes.EMPTY))),
               null));
       Threads.start("client-" + thread, clients.get(thread));
     }
@@ -174,11 +172,9 @@ final class CassandraScalingBenchmark {
       client.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
     Map<String, Double> perOperation = new TreeMap<>();
-    recorders.forEach(
-        recorder ->
-            recorder.counts.forEach(
-                (statement, count) ->
-                    perOperation.merge(statement, (double) count / OPERATIONS, Double::sum)));
+    recorders.forEach(recorder ->
+        recorder.counts.forEach((statement, count) ->
+            perOperation.merge(statement, (double) count / OPERATIONS, Double::sum)));
     report.line(
         "%-22s servers: %d  requests: %.2f (%s)",
         name,

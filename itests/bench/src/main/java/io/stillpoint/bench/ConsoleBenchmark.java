@@ -31,7 +31,8 @@ final class ConsoleBenchmark {
       """
       {"TableName":"table%04d","BillingMode":"PAY_PER_REQUEST",
        "KeySchema":[{"AttributeName":"pk","KeyType":"HASH"}],
-       "AttributeDefinitions":[{"AttributeName":"pk","AttributeType":"S"}]}""";
+       "AttributeDefinitions":[{"AttributeName":"pk","AttributeType":"S"}]}\
+      """;
 
   /** Everything that any page but Plugins reads. No page needs all of it. */
   private static final List<String> CONSOLE_RESOURCES =

@@ -173,13 +173,11 @@ record EnduranceBenchmark(WorkloadOptions options, Report report) {
     do {
       Wait.pause(LAG_INTERVAL);
       String metrics = server.metrics();
-      LAG_METRICS.forEach(
-          (series, metric) ->
-              Pattern.compile("stillpoint_" + metric + "\\{.*table=\"" + table + "\".*} (\\S+)")
-                  .matcher(metrics)
-                  .results()
-                  .forEach(
-                      sample -> lags.merge(series, Double.valueOf(sample.group(1)), Math::max)));
+      LAG_METRICS.forEach((series, metric) ->
+          Pattern.compile("stillpoint_" + metric + "\\{.*table=\"" + table + "\".*} (\\S+)")
+              .matcher(metrics)
+              .results()
+              .forEach(sample -> lags.merge(series, Double.valueOf(sample.group(1)), Math::max)));
     } while (!end.hasPassed());
     LAG_METRICS.keySet().forEach(series -> lags.putIfAbsent(series, Double.NaN));
     return lags;

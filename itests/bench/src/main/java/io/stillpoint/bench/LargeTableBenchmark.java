@@ -37,7 +37,8 @@ final class LargeTableBenchmark implements AutoCloseable {
       """
       {"TableName":"bench","AttributeDefinitions":[{"AttributeName":"a","AttributeType":"S"}],
        "GlobalSecondaryIndexUpdates":[{"Create":{"IndexName":"byA",
-         "KeySchema":[{"AttributeName":"a","KeyType":"HASH"}],"Projection":{"ProjectionType":"ALL"}}}]}""";
+         "KeySchema":[{"AttributeName":"a","KeyType":"HASH"}],"Projection":{"ProjectionType":"ALL"}}}]}\
+      """;
 
   private final Report report;
   private final PostgresServer postgres = new PostgresServer();

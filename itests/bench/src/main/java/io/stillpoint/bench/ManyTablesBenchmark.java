@@ -205,11 +205,10 @@ record ManyTablesBenchmark(WorkloadOptions options, Report report) {
       for (int number = from; number < to; number++) {
         String table = "many" + number;
         started.add(
-            threads.submit(
-                () -> {
-                  action.run(table);
-                  return table;
-                }));
+            threads.submit(() -> {
+              action.run(table);
+              return table;
+            }));
       }
       for (Future<?> each : started) {
         each.get();

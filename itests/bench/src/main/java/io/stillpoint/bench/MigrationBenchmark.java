@@ -53,9 +53,8 @@ final class MigrationBenchmark {
         }
         double imported =
             ITEMS
-                / seconds(
-                    () ->
-                        target.shell().run("table:import", "imported", file, "--key", "pk:S,sk:S"));
+                / seconds(() ->
+                    target.shell().run("table:import", "imported", file, "--key", "pk:S,sk:S"));
         target
             .shell()
             .run(
@@ -105,18 +104,17 @@ final class MigrationBenchmark {
               + ",\"Segment\":"
               + i;
       segments.add(
-          new FutureTask<>(
-              () -> {
-                String after = "";
-                for (int pages = 1; ; pages++) {
-                  String page = source.call("Scan", request + after + "}");
-                  Matcher last = LAST_KEY.matcher(page);
-                  if (!last.find(Math.max(0, page.lastIndexOf("\"LastEvaluatedKey\"")))) {
-                    return pages;
-                  }
-                  after = ",\"ExclusiveStartKey\":" + last.group(1);
-                }
-              }));
+          new FutureTask<>(() -> {
+            String after = "";
+            for (int pages = 1; ; pages++) {
+              String page = source.call("Scan", request + after + "}");
+              Matcher last = LAST_KEY.matcher(page);
+              if (!last.find(Math.max(0, page.lastIndexOf("\"LastEvaluatedKey\"")))) {
+                return pages;
+              }
+              after = ",\"ExclusiveStartKey\":" + last.group(1);
+            }
+          }));
       Threads.start("scan-" + i, segments.get(i));
     }
     int pages = 0;
@@ -138,14 +136,13 @@ final class MigrationBenchmark {
         highest =
             Math.max(
                 highest,
-                seconds(
-                    () -> {
-                      Deadline end = Deadline.after(Duration.ofMinutes(1));
-                      while (!target.call("GetItem", get).contains("Item") && !end.hasPassed()) {
-                        TimeUnit.MILLISECONDS.sleep(20);
-                      }
-                      return get;
-                    }));
+                seconds(() -> {
+                  Deadline end = Deadline.after(Duration.ofMinutes(1));
+                  while (!target.call("GetItem", get).contains("Item") && !end.hasPassed()) {
+                    TimeUnit.MILLISECONDS.sleep(20);
+                  }
+                  return get;
+                }));
       }
       load.throwIfFailed();
       report.evaluate(

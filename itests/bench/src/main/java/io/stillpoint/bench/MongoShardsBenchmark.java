@@ -90,12 +90,11 @@ final class MongoShardsBenchmark {
       for (int partition = 0; partition < LOADED_PARTITIONS; partition++) {
         int first = partition * BenchTable.PER_PARTITION;
         loads.add(
-            loaders.submit(
-                () -> {
-                  BenchTable.load(
-                      server.client(), "bench", number -> BulkLoader.item(first + number), 1);
-                  return null;
-                }));
+            loaders.submit(() -> {
+              BenchTable.load(
+                  server.client(), "bench", number -> BulkLoader.item(first + number), 1);
+              return null;
+            }));
       }
       for (Future<?> load : loads) {
         load.get();

@@ -111,13 +111,12 @@ public final class SimulatorCommand implements Callable<Integer> {
     if (level != null) {
       out().println(trace);
     }
-    failure.ifPresent(
-        cause -> {
-          print(plan, cause);
-          if (!noShrink) {
-            printShrunken(plan, cause);
-          }
-        });
+    failure.ifPresent(cause -> {
+      print(plan, cause);
+      if (!noShrink) {
+        printShrunken(plan, cause);
+      }
+    });
     return failure.isEmpty();
   }
 

@@ -83,9 +83,8 @@ class ShellSessionIT {
   void recordingListsEveryCommand() throws Exception {
     Set<String> listed =
         steps().stream()
-            .flatMap(
-                step ->
-                    step.line().equals("help") ? step.output().stream() : Stream.of(step.line()))
+            .flatMap(step ->
+                step.line().equals("help") ? step.output().stream() : Stream.of(step.line()))
             .map(line -> line.split("[ .]", 2)[0])
             .collect(Collectors.toCollection(TreeSet::new));
     Set<String> missing = registeredCommands();

@@ -40,7 +40,8 @@ class WrongDatabaseIT {
         """
         {"TableName":"Kept","BillingMode":"PAY_PER_REQUEST",
          "KeySchema":[{"AttributeName":"k","KeyType":"HASH"}],
-         "AttributeDefinitions":[{"AttributeName":"k","AttributeType":"S"}]}""");
+         "AttributeDefinitions":[{"AttributeName":"k","AttributeType":"S"}]}\
+        """);
     server.kill();
     server.awaitExit();
   }

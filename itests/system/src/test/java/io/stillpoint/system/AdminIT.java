@@ -38,7 +38,8 @@ class AdminIT {
   private static final String AUTHORIZATION = "Authorization";
   private static final String SWAP =
       """
-      {"account":"000000000000","tables":["Moved"],"target":"other"}""";
+      {"account":"000000000000","tables":["Moved"],"target":"other"}\
+      """;
   private static final List<String> DATA_PATHS =
       List.of(
           "/metrics",
@@ -143,11 +144,10 @@ class AdminIT {
     assertThrows(
         ConditionalCheckFailedException.class,
         () ->
-            sdk.putItem(
-                put ->
-                    put.tableName("Counted")
-                        .item(TestTable.key("a"))
-                        .conditionExpression("attribute_not_exists(pk)")));
+            sdk.putItem(put ->
+                put.tableName("Counted")
+                    .item(TestTable.key("a"))
+                    .conditionExpression("attribute_not_exists(pk)")));
     new RawClient(server.endpoint()).send("Invented", "{}");
     String metrics = admin.get("/metrics").body();
     assertContains(
@@ -237,12 +237,9 @@ class AdminIT {
               .statusCode());
       assertEquals(400, admin.post(path, "{", AUTHORIZATION, session).statusCode());
     }
-    DATA_PATHS.forEach(
-        path ->
-            assertEquals(
-                path.equals("/metrics") ? 401 : 403,
-                admin.rawStatus(path, "attacker.example"),
-                path));
+    DATA_PATHS.forEach(path ->
+        assertEquals(
+            path.equals("/metrics") ? 401 : 403, admin.rawStatus(path, "attacker.example"), path));
     assertEquals(404, admin.rawStatus("/../web/app.js", "localhost"));
     assertContains(
         admin.get("/").headers().firstValue("Content-Security-Policy").orElseThrow(),
@@ -307,15 +304,14 @@ class AdminIT {
             "/api/plugins/uninstall", "{\"name\":\"mal formed\"}",
             "/api/recovery/table:verify", "{\"operands\":[\"mal formed\"]}",
             "/api/recovery/job:cancel", "{\"operands\":[]}")
-        .forEach(
-            (path, body) -> {
-              int before = LOG.length();
-              admin.post(path, body, AUTHORIZATION, session);
-              assertContains(
-                  LOG.substring(before),
-                  "user=the server, address=127.0.0.1, action=POST, resource=%s, result=failed"
-                      .formatted(path));
-            });
+        .forEach((path, body) -> {
+          int before = LOG.length();
+          admin.post(path, body, AUTHORIZATION, session);
+          assertContains(
+              LOG.substring(before),
+              "user=the server, address=127.0.0.1, action=POST, resource=%s, result=failed"
+                  .formatted(path));
+        });
     assertEquals(-1, LOG.indexOf("mal formed"));
   }
 
@@ -416,7 +412,8 @@ class AdminIT {
     String definition =
         """
         {"BillingMode":"PAY_PER_REQUEST","KeySchema":[{"AttributeName":"pk","KeyType":"HASH"}],
-         "AttributeDefinitions":[{"AttributeName":"pk","AttributeType":"S"}]}""";
+         "AttributeDefinitions":[{"AttributeName":"pk","AttributeType":"S"}]}\
+        """;
     String[] create = {"table:create", "Guarded", "--definition", definition};
     String[] write = {"partiql:run", "INSERT INTO Guarded VALUE {'pk': 'private'}"};
     String[] read = {"partiql:run", "SELECT * FROM Guarded WHERE pk = 'private'"};

@@ -114,19 +114,14 @@ class AppendingClientsIT {
   private void addIndex() {
     GlobalSecondaryIndexUpdate create =
         GlobalSecondaryIndexUpdate.builder()
-            .create(
-                index ->
-                    index
-                        .indexName("added")
-                        .keySchema(hash("owner"))
-                        .projection(TestTable.KEYS_ONLY))
+            .create(index ->
+                index.indexName("added").keySchema(hash("owner")).projection(TestTable.KEYS_ONLY))
             .build();
-    sdk.updateTable(
-        update ->
-            update
-                .tableName(TABLE)
-                .attributeDefinitions(attribute("owner", ScalarAttributeType.S))
-                .globalSecondaryIndexUpdates(create));
+    sdk.updateTable(update ->
+        update
+            .tableName(TABLE)
+            .attributeDefinitions(attribute("owner", ScalarAttributeType.S))
+            .globalSecondaryIndexUpdates(create));
     table.await(t -> t.globalSecondaryIndexes().get(0).indexStatus() == IndexStatus.ACTIVE);
   }
 

@@ -148,9 +148,8 @@ class ArchitectureTest {
   private static List<String> callersOf(String method) {
     return main.that(JavaClass.Predicates.resideInAnyPackage(ENGINE_AND_FEATURES)).stream()
         .flatMap(type -> type.getAccessesFromSelf().stream())
-        .filter(
-            access ->
-                method.equals(access.getTargetOwner().getSimpleName() + "." + access.getName()))
+        .filter(access ->
+            method.equals(access.getTargetOwner().getSimpleName() + "." + access.getName()))
         .map(access -> topLevelName(access.getOriginOwner()))
         .distinct()
         .sorted()

@@ -210,30 +210,24 @@ class BaselineIT {
     Map<String, String> conditions =
         Map.of(
             "local", "artist = :a", "global", "genre = :g", "multi", "genre = :g AND artist = :a");
-    conditions.forEach(
-        (index, condition) -> {
-          Map<String, AttributeValue> values =
-              new HashMap<>(Map.of(":a", fromS("a"), ":g", fromS("g")));
-          values.keySet().removeIf(name -> !condition.contains(name));
-          QueryResponse found =
-              client.query(
-                  r ->
-                      r.tableName("Music")
-                          .indexName(index)
-                          .keyConditionExpression(condition)
-                          .expressionAttributeValues(values));
-          assertEquals(
-              List.of("3", "2", "1"),
-              found.items().stream().map(item -> item.get("song").n()).toList(),
-              index);
-        });
+    conditions.forEach((index, condition) -> {
+      Map<String, AttributeValue> values =
+          new HashMap<>(Map.of(":a", fromS("a"), ":g", fromS("g")));
+      values.keySet().removeIf(name -> !condition.contains(name));
+      QueryResponse found =
+          client.query(r ->
+              r.tableName("Music")
+                  .indexName(index)
+                  .keyConditionExpression(condition)
+                  .expressionAttributeValues(values));
+      assertEquals(
+          List.of("3", "2", "1"),
+          found.items().stream().map(item -> item.get("song").n()).toList(),
+          index);
+    });
     SearchVectorsResponse nearest =
-        client.searchVectors(
-            r ->
-                r.tableName("Music")
-                    .indexName("vector")
-                    .searchVector(fromN("2"), fromN("1"))
-                    .topK(1));
+        client.searchVectors(r ->
+            r.tableName("Music").indexName("vector").searchVector(fromN("2"), fromN("1")).topK(1));
     assertEquals("2", nearest.searchResults().get(0).item().get("song").n());
   }
 }

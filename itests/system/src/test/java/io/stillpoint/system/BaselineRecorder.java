@@ -137,25 +137,23 @@ record BaselineRecorder(ServerProcess server, DynamoDbClient client) {
 
   /** Writes song 3 and deletes song 4, always with the same idempotency token. */
   static void transact(DynamoDbClient client) {
-    client.transactWriteItems(
-        r ->
-            r.clientRequestToken("kept")
-                .transactItems(
-                    TransactWriteItem.builder()
-                        .put(put -> put.tableName("Music").item(song(3)))
-                        .build(),
-                    TransactWriteItem.builder()
-                        .delete(delete -> delete.tableName("Music").key(key("a", 4)))
-                        .build()));
+    client.transactWriteItems(r ->
+        r.clientRequestToken("kept")
+            .transactItems(
+                TransactWriteItem.builder()
+                    .put(put -> put.tableName("Music").item(song(3)))
+                    .build(),
+                TransactWriteItem.builder()
+                    .delete(delete -> delete.tableName("Music").key(key("a", 4)))
+                    .build()));
   }
 
   /** The backup and the archive's base copy have songs 1, 2 and 4. The log has the transaction. */
   private void addMusic() throws Exception {
     createTable("Music", MUSIC);
-    client.updateTimeToLive(
-        r ->
-            r.tableName("Music")
-                .timeToLiveSpecification(ttl -> ttl.enabled(true).attributeName("expires")));
+    client.updateTimeToLive(r ->
+        r.tableName("Music")
+            .timeToLiveSpecification(ttl -> ttl.enabled(true).attributeName("expires")));
     Waits.until(
         "TTL is enabled",
         () ->
@@ -166,10 +164,9 @@ record BaselineRecorder(ServerProcess server, DynamoDbClient client) {
                 == TimeToLiveStatus.ENABLED);
     List.of(1, 2, 4).forEach(n -> client.putItem(r -> r.tableName("Music").item(song(n))));
     server.command("backup:create Music --name kept");
-    client.updateContinuousBackups(
-        r ->
-            r.tableName("Music")
-                .pointInTimeRecoverySpecification(p -> p.pointInTimeRecoveryEnabled(true)));
+    client.updateContinuousBackups(r ->
+        r.tableName("Music")
+            .pointInTimeRecoverySpecification(p -> p.pointInTimeRecoveryEnabled(true)));
     Waits.untilRestorable(client, "Music", Instant.now());
     transact(client);
     Waits.untilRestorable(client, "Music", Instant.now());

@@ -72,21 +72,20 @@ class BatchesIT {
     one.put(item(2));
     two.put(item(1));
     BatchGetItemResponse response =
-        client.batchGetItem(
-            b ->
-                b.requestItems(
-                    Map.of(
-                        one.name(),
-                            KeysAndAttributes.builder()
-                                .keys(List.of(key("k1"), key("k2"), key("k3")))
-                                .build(),
-                        two.name(),
-                            KeysAndAttributes.builder()
-                                .keys(List.of(key("k1")))
-                                .consistentRead(true)
-                                .projectionExpression("#v")
-                                .expressionAttributeNames(Map.of("#v", "value"))
-                                .build())));
+        client.batchGetItem(b ->
+            b.requestItems(
+                Map.of(
+                    one.name(),
+                        KeysAndAttributes.builder()
+                            .keys(List.of(key("k1"), key("k2"), key("k3")))
+                            .build(),
+                    two.name(),
+                        KeysAndAttributes.builder()
+                            .keys(List.of(key("k1")))
+                            .consistentRead(true)
+                            .projectionExpression("#v")
+                            .expressionAttributeNames(Map.of("#v", "value"))
+                            .build())));
     assertEquals(Set.of(item(1), item(2)), new HashSet<>(response.responses().get(one.name())));
     assertEquals(List.of(Map.of("value", n(1))), response.responses().get(two.name()));
     assertEquals(Map.of(), response.unprocessedKeys());

@@ -63,16 +63,15 @@ class CitiesIT {
     List<String> found = table.findByName(name, 7);
     assertEquals(
         names.get(name).stream()
-            .map(
-                place ->
-                    String.join(
-                        "#",
-                        place.country(),
-                        place.admin1(),
-                        place.admin2(),
-                        place.name(),
-                        place.latitude(),
-                        place.longitude()))
+            .map(place ->
+                String.join(
+                    "#",
+                    place.country(),
+                    place.admin1(),
+                    place.admin2(),
+                    place.name(),
+                    place.latitude(),
+                    place.longitude()))
             .collect(Collectors.toSet()),
         new HashSet<>(found),
         "places named " + name);

@@ -51,12 +51,11 @@ final class Clients {
       for (int i = 0; i < threads; i++) {
         int number = i;
         running.add(
-            pool.submit(
-                () -> {
-                  ready.countDown();
-                  assertTrue(ready.await(TIMEOUT_SECONDS, TimeUnit.SECONDS), "all clients start");
-                  return body.run(number);
-                }));
+            pool.submit(() -> {
+              ready.countDown();
+              assertTrue(ready.await(TIMEOUT_SECONDS, TimeUnit.SECONDS), "all clients start");
+              return body.run(number);
+            }));
       }
       List<T> results = new ArrayList<>();
       for (Future<T> one : running) {

@@ -40,14 +40,12 @@ class ConcurrencyIT {
   }
 
   private void add(TestTable table, String pk) {
-    retryOn503(
-        () ->
-            client.updateItem(
-                u ->
-                    u.tableName(table.name())
-                        .key(key(pk))
-                        .updateExpression("ADD hits :one")
-                        .expressionAttributeValues(Map.of(":one", n(1)))));
+    retryOn503(() ->
+        client.updateItem(u ->
+            u.tableName(table.name())
+                .key(key(pk))
+                .updateExpression("ADD hits :one")
+                .expressionAttributeValues(Map.of(":one", n(1)))));
   }
 
   @Test
@@ -82,13 +80,11 @@ class ConcurrencyIT {
 
   private boolean tryCreate(TestTable table, String pk, int owner) {
     try {
-      retryOn503(
-          () ->
-              client.putItem(
-                  p ->
-                      p.tableName(table.name())
-                          .item(with(key(pk), "owner", n(owner)))
-                          .conditionExpression("attribute_not_exists(pk)")));
+      retryOn503(() ->
+          client.putItem(p ->
+              p.tableName(table.name())
+                  .item(with(key(pk), "owner", n(owner)))
+                  .conditionExpression("attribute_not_exists(pk)")));
       return true;
     } catch (ConditionalCheckFailedException lost) {
       return false;
@@ -159,13 +155,11 @@ class ConcurrencyIT {
       int to = (from + 1 + random.nextInt(names.size() - 1)) % names.size();
       long amount = 1L + random.nextInt(9);
       try {
-        retryOn503(
-            () ->
-                client.transactWriteItems(
-                    t ->
-                        t.transactItems(
-                            adjustBalance(table, names.get(from), -amount),
-                            adjustBalance(table, names.get(to), amount))));
+        retryOn503(() ->
+            client.transactWriteItems(t ->
+                t.transactItems(
+                    adjustBalance(table, names.get(from), -amount),
+                    adjustBalance(table, names.get(to), amount))));
         committed++;
       } catch (TransactionCanceledException lost) {
         assertTrue(

@@ -83,17 +83,16 @@ class ConfigurationIT {
   @BeforeEach
   void startLoad() {
     load =
-        CompletableFuture.runAsync(
-            () -> {
-              do {
-                for (String name : TABLES) {
-                  TestTable table = new TestTable(client, name);
-                  table.put(key("new"));
-                  assertEquals(key("kept"), table.get(key("kept")));
-                }
-                assertEquals(TABLES.size(), client.listTables().tableNames().size());
-              } while (!done.get());
-            });
+        CompletableFuture.runAsync(() -> {
+          do {
+            for (String name : TABLES) {
+              TestTable table = new TestTable(client, name);
+              table.put(key("new"));
+              assertEquals(key("kept"), table.get(key("kept")));
+            }
+            assertEquals(TABLES.size(), client.listTables().tableNames().size());
+          } while (!done.get());
+        });
   }
 
   @AfterEach

@@ -133,13 +133,12 @@ class IndexesIT {
 
     // Changing an index key moves the entry. Removing the key attribute deletes it (a sparse
     // index).
-    client.updateItem(
-        u ->
-            u.tableName(table.name())
-                .key(key("p", n(1)))
-                .updateExpression("SET #o = :b REMOVE #r")
-                .expressionAttributeNames(Map.of("#o", "owner", "#r", "rank"))
-                .expressionAttributeValues(Map.of(":b", s("bob"))));
+    client.updateItem(u ->
+        u.tableName(table.name())
+            .key(key("p", n(1)))
+            .updateExpression("SET #o = :b REMOVE #r")
+            .expressionAttributeNames(Map.of("#o", "owner", "#r", "rank"))
+            .expressionAttributeValues(Map.of(":b", s("bob"))));
     client.deleteItem(d -> d.tableName(table.name()).key(key("p", n(2))));
     assertEquals(List.of(), queryAll(indexQuery(table, "ByOwner", "owner", "ann")));
     assertEquals(List.of(), queryAll(indexQuery(table, "ByRank", "owner", "ann")));
@@ -236,13 +235,12 @@ class IndexesIT {
             .filter(item -> item.containsKey("owner"))
             .collect(Collectors.groupingBy(item -> item.get("owner"), Collectors.toSet()));
     assertFalse(expected.isEmpty());
-    expected.forEach(
-        (owner, items) -> {
-          List<Map<String, AttributeValue>> found =
-              queryAll(indexQuery(table, "Added", "owner", owner.s()).limit(50));
-          assertEquals(items, new HashSet<>(found), "entries of " + owner);
-          assertEquals(items.size(), found.size(), "entries of " + owner);
-        });
+    expected.forEach((owner, items) -> {
+      List<Map<String, AttributeValue>> found =
+          queryAll(indexQuery(table, "Added", "owner", owner.s()).limit(50));
+      assertEquals(items, new HashSet<>(found), "entries of " + owner);
+      assertEquals(items.size(), found.size(), "entries of " + owner);
+    });
     assertEquals(
         expected.values().stream().mapToInt(Set::size).sum(),
         client.scanPaginator(c -> c.tableName(table.name()).indexName("Added")).items().stream()
@@ -289,13 +287,12 @@ class IndexesIT {
         case 1 -> table.put(key);
         default -> {
           String owner = "o" + random.nextInt(3);
-          client.updateItem(
-              u ->
-                  u.tableName(table.name())
-                      .key(key)
-                      .updateExpression("SET #o = :o")
-                      .expressionAttributeNames(Map.of("#o", "owner"))
-                      .expressionAttributeValues(Map.of(":o", s(owner))));
+          client.updateItem(u ->
+              u.tableName(table.name())
+                  .key(key)
+                  .updateExpression("SET #o = :o")
+                  .expressionAttributeNames(Map.of("#o", "owner"))
+                  .expressionAttributeValues(Map.of(":o", s(owner))));
         }
       }
       if (written++ == 0) {

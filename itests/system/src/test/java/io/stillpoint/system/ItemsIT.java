@@ -74,14 +74,13 @@ class ItemsIT {
   private Map<String, AttributeValue> updateReturning(TestTable table, ReturnValue returned) {
     table.put(Map.of("pk", s("u"), "count", n(1), "gone", s("x"), "still", s("y")));
     return client
-        .updateItem(
-            u ->
-                u.tableName(table.name())
-                    .key(key("u"))
-                    .updateExpression("SET #c = #c + :one, fresh = :f REMOVE gone")
-                    .expressionAttributeNames(Map.of("#c", "count"))
-                    .expressionAttributeValues(Map.of(":one", n(1), ":f", s("new")))
-                    .returnValues(returned))
+        .updateItem(u ->
+            u.tableName(table.name())
+                .key(key("u"))
+                .updateExpression("SET #c = #c + :one, fresh = :f REMOVE gone")
+                .expressionAttributeNames(Map.of("#c", "count"))
+                .expressionAttributeValues(Map.of(":one", n(1), ":f", s("new")))
+                .returnValues(returned))
         .attributes();
   }
 
@@ -105,13 +104,12 @@ class ItemsIT {
   @Test
   void updateCreatesMissingItem() {
     TestTable table = TestTable.withHashKey(client, "items-upsert");
-    client.updateItem(
-        u ->
-            u.tableName(table.name())
-                .key(key("new"))
-                .updateExpression("ADD hits :two, tags :tags SET seen = if_not_exists(seen, :two)")
-                .expressionAttributeValues(
-                    Map.of(":two", n(2), ":tags", AttributeValue.fromSs(List.of("only")))));
+    client.updateItem(u ->
+        u.tableName(table.name())
+            .key(key("new"))
+            .updateExpression("ADD hits :two, tags :tags SET seen = if_not_exists(seen, :two)")
+            .expressionAttributeValues(
+                Map.of(":two", n(2), ":tags", AttributeValue.fromSs(List.of("only")))));
     assertEquals(
         Map.of(
             "pk", s("new"),
@@ -130,13 +128,12 @@ class ItemsIT {
         assertThrows(
             ConditionalCheckFailedException.class,
             () ->
-                client.putItem(
-                    p ->
-                        p.tableName(table.name())
-                            .item(with(key("a"), "version", n(9)))
-                            .conditionExpression("attribute_not_exists(pk)")
-                            .returnValuesOnConditionCheckFailure(
-                                ReturnValuesOnConditionCheckFailure.ALL_OLD)));
+                client.putItem(p ->
+                    p.tableName(table.name())
+                        .item(with(key("a"), "version", n(9)))
+                        .conditionExpression("attribute_not_exists(pk)")
+                        .returnValuesOnConditionCheckFailure(
+                            ReturnValuesOnConditionCheckFailure.ALL_OLD)));
     assertEquals(stored, withItem.item());
     assertEquals("The conditional request failed", withItem.awsErrorDetails().errorMessage());
 
@@ -144,32 +141,29 @@ class ItemsIT {
         assertThrows(
             ConditionalCheckFailedException.class,
             () ->
-                client.deleteItem(
-                    d ->
-                        d.tableName(table.name())
-                            .key(key("a"))
-                            .conditionExpression("version < :v")
-                            .expressionAttributeValues(Map.of(":v", n(3)))));
+                client.deleteItem(d ->
+                    d.tableName(table.name())
+                        .key(key("a"))
+                        .conditionExpression("version < :v")
+                        .expressionAttributeValues(Map.of(":v", n(3)))));
     assertFalse(withoutItem.hasItem());
     assertThrows(
         ConditionalCheckFailedException.class,
         () ->
-            client.updateItem(
-                u ->
-                    u.tableName(table.name())
-                        .key(key("absent"))
-                        .updateExpression("SET version = :v")
-                        .conditionExpression("attribute_exists(pk)")
-                        .expressionAttributeValues(Map.of(":v", n(3)))));
+            client.updateItem(u ->
+                u.tableName(table.name())
+                    .key(key("absent"))
+                    .updateExpression("SET version = :v")
+                    .conditionExpression("attribute_exists(pk)")
+                    .expressionAttributeValues(Map.of(":v", n(3)))));
     assertEquals(List.of(stored), table.scan());
 
-    client.updateItem(
-        u ->
-            u.tableName(table.name())
-                .key(key("a"))
-                .updateExpression("SET version = :w")
-                .conditionExpression("version BETWEEN :v AND :w AND NOT contains(pk, :z)")
-                .expressionAttributeValues(Map.of(":v", n(3), ":w", n(4), ":z", s("z"))));
+    client.updateItem(u ->
+        u.tableName(table.name())
+            .key(key("a"))
+            .updateExpression("SET version = :w")
+            .conditionExpression("version BETWEEN :v AND :w AND NOT contains(pk, :z)")
+            .expressionAttributeValues(Map.of(":v", n(3), ":w", n(4), ":z", s("z"))));
     assertEquals(with(key("a"), "version", n(4)), table.get(key("a")));
   }
 
@@ -183,12 +177,11 @@ class ItemsIT {
             "l", AttributeValue.fromL(List.of(n(10), n(11), n(12))),
             "z", s("hidden")));
     GetItemResponse got =
-        client.getItem(
-            g ->
-                g.tableName(table.name())
-                    .key(key("p"))
-                    .projectionExpression("#a.y, l[2], l[0], absent")
-                    .expressionAttributeNames(Map.of("#a", "a")));
+        client.getItem(g ->
+            g.tableName(table.name())
+                .key(key("p"))
+                .projectionExpression("#a.y, l[2], l[0], absent")
+                .expressionAttributeNames(Map.of("#a", "a")));
     assertEquals(
         Map.of(
             "a", AttributeValue.fromM(Map.of("y", n(2))),
@@ -203,30 +196,27 @@ class ItemsIT {
     assertEquals(
         5.0,
         client
-            .putItem(
-                p ->
-                    p.tableName(table.name())
-                        .item(item)
-                        .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL))
+            .putItem(p ->
+                p.tableName(table.name())
+                    .item(item)
+                    .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL))
             .consumedCapacity()
             .capacityUnits());
     assertEquals(
         1.0,
         client
-            .getItem(
-                g ->
-                    g.tableName(table.name())
-                        .key(key("c"))
-                        .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL))
+            .getItem(g ->
+                g.tableName(table.name())
+                    .key(key("c"))
+                    .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL))
             .consumedCapacity()
             .capacityUnits());
     GetItemResponse consistent =
-        client.getItem(
-            g ->
-                g.tableName(table.name())
-                    .key(key("c"))
-                    .consistentRead(true)
-                    .returnConsumedCapacity(ReturnConsumedCapacity.INDEXES));
+        client.getItem(g ->
+            g.tableName(table.name())
+                .key(key("c"))
+                .consistentRead(true)
+                .returnConsumedCapacity(ReturnConsumedCapacity.INDEXES));
     assertEquals(2.0, consistent.consumedCapacity().capacityUnits());
     assertEquals(2.0, consistent.consumedCapacity().table().capacityUnits());
     assertEquals(table.name(), consistent.consumedCapacity().tableName());
@@ -255,12 +245,11 @@ class ItemsIT {
         assertThrows(
             DynamoDbException.class,
             () ->
-                client.updateItem(
-                    u ->
-                        u.tableName(table.name())
-                            .key(key("k"))
-                            .updateExpression("SET more = :m")
-                            .expressionAttributeValues(Map.of(":m", n(1)))));
+                client.updateItem(u ->
+                    u.tableName(table.name())
+                        .key(key("k"))
+                        .updateExpression("SET more = :m")
+                        .expressionAttributeValues(Map.of(":m", n(1)))));
     assertEquals("ValidationException", grown.awsErrorDetails().errorCode());
     assertTrue(
         grown.awsErrorDetails().errorMessage().startsWith("Item size"),

@@ -99,11 +99,10 @@ class LegacyParametersIT {
         expected,
         sortKeys(
             client
-                .query(
-                    q ->
-                        q.tableName(TABLE)
-                            .keyConditions(Map.of("pk", partition))
-                            .queryFilter(Map.of(NAME, filter)))
+                .query(q ->
+                    q.tableName(TABLE)
+                        .keyConditions(Map.of("pk", partition))
+                        .queryFilter(Map.of(NAME, filter)))
                 .items()));
     assertEquals(
         expected,
@@ -266,12 +265,11 @@ class LegacyParametersIT {
     AttributeValueUpdate update =
         AttributeValueUpdate.builder().action(action).value(value).build();
     return client
-        .updateItem(
-            u ->
-                u.tableName(TABLE)
-                    .key(key("update", n(0)))
-                    .attributeUpdates(Map.of(name, update))
-                    .returnValues("ALL_NEW"))
+        .updateItem(u ->
+            u.tableName(TABLE)
+                .key(key("update", n(0)))
+                .attributeUpdates(Map.of(name, update))
+                .returnValues("ALL_NEW"))
         .attributes()
         .get(name);
   }

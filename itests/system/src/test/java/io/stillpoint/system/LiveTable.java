@@ -48,20 +48,19 @@ public final class LiveTable implements AutoCloseable {
     System.out.println("LiveTable: -Dstillpoint.seed=" + seed);
     random = new Random(seed);
     Projection all = Projection.builder().projectionType("ALL").build();
-    client.createTable(
-        r ->
-            r.tableName(name)
-                .billingMode("PAY_PER_REQUEST")
-                .attributeDefinitions(
-                    attribute("pk", ScalarAttributeType.B),
-                    attribute("sk", ScalarAttributeType.N),
-                    attribute("g", ScalarAttributeType.S))
-                .keySchema(TestTable.hash("pk"), TestTable.range("sk"))
-                .globalSecondaryIndexes(TestTable.global("global", all, TestTable.hash("g")))
-                .localSecondaryIndexes(
-                    TestTable.local("local", all, TestTable.hash("pk"), TestTable.range("g")))
-                .streamSpecification(
-                    stream -> stream.streamEnabled(true).streamViewType("NEW_AND_OLD_IMAGES")));
+    client.createTable(r ->
+        r.tableName(name)
+            .billingMode("PAY_PER_REQUEST")
+            .attributeDefinitions(
+                attribute("pk", ScalarAttributeType.B),
+                attribute("sk", ScalarAttributeType.N),
+                attribute("g", ScalarAttributeType.S))
+            .keySchema(TestTable.hash("pk"), TestTable.range("sk"))
+            .globalSecondaryIndexes(TestTable.global("global", all, TestTable.hash("g")))
+            .localSecondaryIndexes(
+                TestTable.local("local", all, TestTable.hash("pk"), TestTable.range("g")))
+            .streamSpecification(
+                stream -> stream.streamEnabled(true).streamViewType("NEW_AND_OLD_IMAGES")));
     client
         .waiter()
         .waitUntilTableExists(
@@ -71,11 +70,10 @@ public final class LiveTable implements AutoCloseable {
     for (int from = 0; from < keys; from += 25) {
       List<TransactWriteItem> puts =
           IntStream.range(from, from + 25)
-              .mapToObj(
-                  key ->
-                      TransactWriteItem.builder()
-                          .put(put -> put.tableName(name).item(item(key)))
-                          .build())
+              .mapToObj(key ->
+                  TransactWriteItem.builder()
+                      .put(put -> put.tableName(name).item(item(key)))
+                      .build())
               .toList();
       Clients.retryOn503(() -> client.transactWriteItems(r -> r.transactItems(puts)));
     }
@@ -122,30 +120,26 @@ public final class LiveTable implements AutoCloseable {
   public void write(int count) {
     for (int i = 0; i < count; i++) {
       int key = random.nextInt(keys + keys / 5);
-      Clients.retryOn503(
-          () ->
-              switch (random.nextInt(4)) {
-                case 0 -> client.putItem(r -> r.tableName(name).item(item(key)));
-                case 1 -> client.deleteItem(r -> r.tableName(name).key(key(key)));
-                case 2 ->
-                    client.updateItem(
-                        r ->
-                            r.tableName(name)
-                                .key(key(key))
-                                .updateExpression("ADD c :one SET g = :g")
-                                .expressionAttributeValues(
-                                    Map.of(":one", n(1), ":g", s("u" + key % 5))));
-                default ->
-                    client.transactWriteItems(
-                        r ->
-                            r.transactItems(
-                                TransactWriteItem.builder()
-                                    .put(put -> put.tableName(name).item(item(key)))
-                                    .build(),
-                                TransactWriteItem.builder()
-                                    .delete(delete -> delete.tableName(name).key(key(key + 1)))
-                                    .build()));
-              });
+      Clients.retryOn503(() ->
+          switch (random.nextInt(4)) {
+            case 0 -> client.putItem(r -> r.tableName(name).item(item(key)));
+            case 1 -> client.deleteItem(r -> r.tableName(name).key(key(key)));
+            case 2 ->
+                client.updateItem(r ->
+                    r.tableName(name)
+                        .key(key(key))
+                        .updateExpression("ADD c :one SET g = :g")
+                        .expressionAttributeValues(Map.of(":one", n(1), ":g", s("u" + key % 5))));
+            default ->
+                client.transactWriteItems(r ->
+                    r.transactItems(
+                        TransactWriteItem.builder()
+                            .put(put -> put.tableName(name).item(item(key)))
+                            .build(),
+                        TransactWriteItem.builder()
+                            .delete(delete -> delete.tableName(name).key(key(key + 1)))
+                            .build()));
+          });
     }
   }
 

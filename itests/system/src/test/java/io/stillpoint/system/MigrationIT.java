@@ -54,11 +54,10 @@ class MigrationIT {
               "not running",
               "migrating --as=migrated --dry-run",
               "READ UNITS")
-          .forEach(
-              (arguments, expected) -> {
-                String output = start.apply(arguments);
-                assertTrue(output.contains(expected), output);
-              });
+          .forEach((arguments, expected) -> {
+            String output = start.apply(arguments);
+            assertTrue(output.contains(expected), output);
+          });
       assertEquals("No migrations.", admin.shell("migration:status"));
 
       String started = start.apply("migrating --as=migrated");

@@ -48,9 +48,8 @@ class ModulesIT {
               "backup",
               "migration",
               "triggers")
-          .map(
-              name ->
-                  Path.of(System.getProperty("stillpoint.root"), "runtime", name, "target/classes"))
+          .map(name ->
+              Path.of(System.getProperty("stillpoint.root"), "runtime", name, "target/classes"))
           .toList();
 
   /** Returns the shipped bundles and libraries, the TCK and the example backend. */

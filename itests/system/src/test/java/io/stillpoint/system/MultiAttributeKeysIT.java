@@ -57,10 +57,8 @@ class MultiAttributeKeysIT {
     put("3", "m", 9, "kk");
     List<AttributeDefinition> definitions =
         Stream.of("p", "q", "a", "b", "c")
-            .map(
-                name ->
-                    attribute(
-                        name, name.equals("b") ? ScalarAttributeType.N : ScalarAttributeType.S))
+            .map(name ->
+                attribute(name, name.equals("b") ? ScalarAttributeType.N : ScalarAttributeType.S))
             .toList();
     List<KeySchemaElement> schema =
         List.of(hash("p"), hash("q"), range("a"), range("b"), range("c"));
@@ -68,11 +66,10 @@ class MultiAttributeKeysIT {
         GlobalSecondaryIndexUpdate.builder()
             .create(c -> c.indexName("multi").keySchema(schema).projection(TestTable.KEYS_ONLY))
             .build();
-    client.updateTable(
-        u ->
-            u.tableName(table.name())
-                .attributeDefinitions(definitions)
-                .globalSecondaryIndexUpdates(create));
+    client.updateTable(u ->
+        u.tableName(table.name())
+            .attributeDefinitions(definitions)
+            .globalSecondaryIndexUpdates(create));
     table.await(t -> t.globalSecondaryIndexes().get(0).indexStatus() == IndexStatus.ACTIVE);
     assertEquals(
         schema,
@@ -152,12 +149,11 @@ class MultiAttributeKeysIT {
     assertRejected(
         "Aggregated size of all range keys",
         () ->
-            client.updateItem(
-                u ->
-                    u.tableName(table.name())
-                        .key(key("incomplete"))
-                        .updateExpression("SET c = :c")
-                        .expressionAttributeValues(Map.of(":c", s("c".repeat(25))))));
+            client.updateItem(u ->
+                u.tableName(table.name())
+                    .key(key("incomplete"))
+                    .updateExpression("SET c = :c")
+                    .expressionAttributeValues(Map.of(":c", s("c".repeat(25))))));
   }
 
   private void put(String pk, String a, int b, String c) {

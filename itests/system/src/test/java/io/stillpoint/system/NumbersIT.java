@@ -128,13 +128,12 @@ class NumbersIT {
       assertEquals(n(value), table.get(key("d")).get("value"));
     }
     table.put(with(key("d"), "value", n(DIGITS)));
-    client.updateItem(
-        u ->
-            u.tableName(table.name())
-                .key(key("d"))
-                .updateExpression("ADD #v :one")
-                .expressionAttributeNames(Map.of("#v", "value"))
-                .expressionAttributeValues(Map.of(":one", n(1))));
+    client.updateItem(u ->
+        u.tableName(table.name())
+            .key(key("d"))
+            .updateExpression("ADD #v :one")
+            .expressionAttributeNames(Map.of("#v", "value"))
+            .expressionAttributeValues(Map.of(":one", n(1))));
     assertEquals(
         n(new BigDecimal(DIGITS).add(BigDecimal.ONE).toString()), table.get(key("d")).get("value"));
   }
@@ -240,15 +239,14 @@ class NumbersIT {
                     List.of(
                         SdkBytes.fromByteArray(new byte[] {1}),
                         SdkBytes.fromByteArray(new byte[] {0})))));
-    client.updateItem(
-        u ->
-            u.tableName(table.name())
-                .key(key("s"))
-                .updateExpression("ADD strings :s, numbers :n")
-                .expressionAttributeValues(
-                    Map.of(
-                        ":s", AttributeValue.fromSs(List.of("a", "c")),
-                        ":n", AttributeValue.fromNs(List.of("1e1", "11")))));
+    client.updateItem(u ->
+        u.tableName(table.name())
+            .key(key("s"))
+            .updateExpression("ADD strings :s, numbers :n")
+            .expressionAttributeValues(
+                Map.of(
+                    ":s", AttributeValue.fromSs(List.of("a", "c")),
+                    ":n", AttributeValue.fromNs(List.of("1e1", "11")))));
     Map<String, AttributeValue> item = table.get(key("s"));
     assertEquals(Set.of("a", "b", "c"), new HashSet<>(item.get("strings").ss()));
     assertEquals(3, item.get("strings").ss().size());

@@ -81,10 +81,8 @@ class PartiqlIT {
 
   private List<Map<String, AttributeValue>> run(String statement, AttributeValue... parameters) {
     return client
-        .executeStatement(
-            r ->
-                r.statement(statement)
-                    .parameters(parameters.length == 0 ? null : List.of(parameters)))
+        .executeStatement(r ->
+            r.statement(statement).parameters(parameters.length == 0 ? null : List.of(parameters)))
         .items();
   }
 
@@ -137,12 +135,11 @@ class PartiqlIT {
   void scansWithoutPartitionKey() {
     assertEquals("7", pages("SELECT * FROM Pql WHERE v = 70").replace("|", ""));
     ExecuteStatementResponse page =
-        client.executeStatement(
-            r ->
-                r.statement("SELECT * FROM Pql")
-                    .limit(1)
-                    .consistentRead(true)
-                    .returnConsumedCapacity("TOTAL"));
+        client.executeStatement(r ->
+            r.statement("SELECT * FROM Pql")
+                .limit(1)
+                .consistentRead(true)
+                .returnConsumedCapacity("TOTAL"));
     assertEquals(1.0, page.consumedCapacity().capacityUnits());
     assertInvalid(
         "NextToken does not match request",
@@ -237,10 +234,9 @@ class PartiqlIT {
         assertThrows(
             ConditionalCheckFailedException.class,
             () ->
-                client.executeStatement(
-                    r ->
-                        r.statement("DELETE FROM Pql" + where + "AND c = 0")
-                            .returnValuesOnConditionCheckFailure("ALL_OLD")));
+                client.executeStatement(r ->
+                    r.statement("DELETE FROM Pql" + where + "AND c = 0")
+                        .returnValuesOnConditionCheckFailure("ALL_OLD")));
     assertEquals(expected.get(0), failure.item());
     assertEquals(expected, run("DELETE FROM Pql" + where + "RETURNING ALL OLD *"));
     assertEquals(List.of(), run("DELETE FROM Pql" + where + "AND c = 0"));
@@ -328,12 +324,11 @@ class PartiqlIT {
 
   private List<BatchStatementResponse> batch(String... statements) {
     return client
-        .batchExecuteStatement(
-            r ->
-                r.statements(
-                    Stream.of(statements)
-                        .map(text -> BatchStatementRequest.builder().statement(text).build())
-                        .toList()))
+        .batchExecuteStatement(r ->
+            r.statements(
+                Stream.of(statements)
+                    .map(text -> BatchStatementRequest.builder().statement(text).build())
+                    .toList()))
         .responses();
   }
 
@@ -368,13 +363,12 @@ class PartiqlIT {
 
   private List<ItemResponse> transact(String token, String... statements) {
     return client
-        .executeTransaction(
-            r ->
-                r.clientRequestToken(token)
-                    .transactStatements(
-                        Stream.of(statements)
-                            .map(text -> ParameterizedStatement.builder().statement(text).build())
-                            .toList()))
+        .executeTransaction(r ->
+            r.clientRequestToken(token)
+                .transactStatements(
+                    Stream.of(statements)
+                        .map(text -> ParameterizedStatement.builder().statement(text).build())
+                        .toList()))
         .responses();
   }
 

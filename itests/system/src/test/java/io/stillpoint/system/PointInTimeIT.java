@@ -134,48 +134,42 @@ class PointInTimeIT {
     int amount = random.nextInt(1, 100);
     String receipt = "receipt" + random.nextLong();
     Instant sent = Instant.now();
-    client.transactWriteItems(
-        t ->
-            t.transactItems(
-                add(bank, from, -amount),
-                add(bank, to, amount),
-                TransactWriteItem.builder()
-                    .put(p -> p.tableName(bank.name()).item(key(receipt)))
-                    .build()));
+    client.transactWriteItems(t ->
+        t.transactItems(
+            add(bank, from, -amount),
+            add(bank, to, amount),
+            TransactWriteItem.builder()
+                .put(p -> p.tableName(bank.name()).item(key(receipt)))
+                .build()));
     return new Transfer(receipt, from, to, amount, sent, Instant.now());
   }
 
   private static TransactWriteItem add(TestTable bank, int account, int amount) {
     return TransactWriteItem.builder()
-        .update(
-            u ->
-                u.tableName(bank.name())
-                    .key(key("account" + account))
-                    .updateExpression("ADD balance :n")
-                    .expressionAttributeValues(Map.of(":n", n(amount))))
+        .update(u ->
+            u.tableName(bank.name())
+                .key(key("account" + account))
+                .updateExpression("ADD balance :n")
+                .expressionAttributeValues(Map.of(":n", n(amount))))
         .build();
   }
 
   private TestTable restore(String source, String target, Instant time) {
-    client.restoreTableToPointInTime(
-        r ->
-            r.sourceTableName(source)
-                .targetTableName(target)
-                .restoreDateTime(time)
-                .useLatestRestorableTime(time == null));
+    client.restoreTableToPointInTime(r ->
+        r.sourceTableName(source)
+            .targetTableName(target)
+            .restoreDateTime(time)
+            .useLatestRestorableTime(time == null));
     TestTable table = new TestTable(client, target);
     table.await(description -> description.tableStatus() == TableStatus.ACTIVE);
     return table;
   }
 
   private void setRecovery(TestTable table, boolean enabled) {
-    client.updateContinuousBackups(
-        u ->
-            u.tableName(table.name())
-                .pointInTimeRecoverySpecification(
-                    s ->
-                        s.pointInTimeRecoveryEnabled(enabled)
-                            .recoveryPeriodInDays(enabled ? 7 : null)));
+    client.updateContinuousBackups(u ->
+        u.tableName(table.name())
+            .pointInTimeRecoverySpecification(s ->
+                s.pointInTimeRecoveryEnabled(enabled).recoveryPeriodInDays(enabled ? 7 : null)));
   }
 
   private void awaitRestorable(TestTable table, Instant time) {

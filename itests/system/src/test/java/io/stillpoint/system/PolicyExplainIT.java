@@ -45,7 +45,8 @@ class PolicyExplainIT {
             {'StringEquals':{'localhost/cluster:sub':'ada'}}},
            {'Sid':'Office','Effect':'Allow','Action':'dynamodb:*','Resource':'*','Condition':
             {'IpAddress':{'aws:SourceIp':'10.0.0.0/8'},'Bool':{'aws:SecureTransport':'true'}}},
-           {'Sid':'Keep','Effect':'Deny','Action':'dynamodb:DeleteItem','Resource':'*'}]}""");
+           {'Sid':'Keep','Effect':'Deny','Action':'dynamodb:DeleteItem','Resource':'*'}]}\
+          """);
   private static final String PUT =
       json("{'TableName':'Orders','Item':{'h':{'S':'acme'},'r':{'S':'1'}}}");
   private static final String KEY =
@@ -116,7 +117,8 @@ class PolicyExplainIT {
             """
             {'Statement':[
              {'Effect':'Allow','Action':'*','NotResource':'arn:aws:dynamodb:*:*:table/Pay'},
-             {'Effect':'Deny','Action':'*','Resource':'arn:aws:dynamodb:*:*:table/Pay'}]}""");
+             {'Effect':'Deny','Action':'*','Resource':'arn:aws:dynamodb:*:*:table/Pay'}]}\
+            """);
     admin.shell("role:create", "loader", "--policy=" + policy);
     String request =
         json(
@@ -204,11 +206,8 @@ class PolicyExplainIT {
       assertThrows(
           StsException.class,
           () ->
-              sts.assumeRole(
-                  assume ->
-                      assume
-                          .roleArn("arn:aws:iam::000000000000:role/shop")
-                          .roleSessionName("try")));
+              sts.assumeRole(assume ->
+                  assume.roleArn("arn:aws:iam::000000000000:role/shop").roleSessionName("try")));
     }
     String page = admin.get("/api/access", AUTHORIZATION, viewer).body();
     JsonNode denials = AdminClient.parse(page).get("denials");

@@ -94,10 +94,9 @@ class PostgresSnapshotIT {
     AtomicBoolean canceled = new AtomicBoolean();
     Predicate<Object> shouldContinue = progress -> !canceled.get();
     CompletableFuture<Void> export =
-        CompletableFuture.runAsync(
-            () ->
-                Exports.export(
-                    snapshots, table.name(), folder.resolve("held.jsonl"), 1, shouldContinue));
+        CompletableFuture.runAsync(() ->
+            Exports.export(
+                snapshots, table.name(), folder.resolve("held.jsonl"), 1, shouldContinue));
     Waits.until(
         "the export's snapshot is open", () -> !((List<?>) snapshots.call("list")).isEmpty());
     client.deleteTable(d -> d.tableName(table.name()));

@@ -226,12 +226,11 @@ class QueriesIT {
   void scanFiltersAndProjects() {
     TestTable table = createNumberedTable("queries-scan");
     ScanResponse scanned =
-        client.scan(
-            c ->
-                c.tableName(table.name())
-                    .filterExpression("attribute_exists(even) AND sk < :a")
-                    .projectionExpression("sk")
-                    .expressionAttributeValues(Map.of(":a", n(3))));
+        client.scan(c ->
+            c.tableName(table.name())
+                .filterExpression("attribute_exists(even) AND sk < :a")
+                .projectionExpression("sk")
+                .expressionAttributeValues(Map.of(":a", n(3))));
     assertEquals(
         List.of(Map.of("sk", n(0)), Map.of("sk", n(1)), Map.of("sk", n(2))), scanned.items());
     assertEquals(ITEMS + 3, scanned.scannedCount());

@@ -75,13 +75,12 @@ class QuotaIT {
                 .build()) {
       createAndExhaustTable(first);
       assertEquals(100, rate(List.of(first)), 10, "one server");
-      inParallel(
-          thread -> {
-            for (int i = 0; i < 60; i++) {
-              put(retrying, thread, 1);
-            }
-            return 0;
-          });
+      inParallel(thread -> {
+        for (int i = 0; i < 60; i++) {
+          put(retrying, thread, 1);
+        }
+        return 0;
+      });
       System.out.println(new AdminClient(a).shell("top", "--limit", "3"));
       assertEquals(100, rate(List.of(first, second)), 20, "two servers");
       assertEquals(100, rate(List.of(second)), 20, "all load on one of two servers");
@@ -90,9 +89,8 @@ class QuotaIT {
 
   private static void createAndExhaustTable(DynamoDbClient sdk) throws Exception {
     TestTable.withHashKey(sdk, "Limited");
-    sdk.updateTable(
-        table ->
-            table.tableName("Limited").onDemandThroughput(max -> max.maxWriteRequestUnits(100L)));
+    sdk.updateTable(table ->
+        table.tableName("Limited").onDemandThroughput(max -> max.maxWriteRequestUnits(100L)));
     assertEquals(
         "TableWriteMaxOnDemandThroughputExceeded",
         assertThrows(ThrottlingException.class, () -> exhaust(sdk))
@@ -106,13 +104,12 @@ class QuotaIT {
                 .table()
                 .tableStatusAsString()
                 .equals("ACTIVE"));
-    sdk.updateTable(
-        table ->
-            table
-                .tableName("Limited")
-                .billingMode("PROVISIONED")
-                .provisionedThroughput(
-                    units -> units.readCapacityUnits(100L).writeCapacityUnits(100L)));
+    sdk.updateTable(table ->
+        table
+            .tableName("Limited")
+            .billingMode("PROVISIONED")
+            .provisionedThroughput(
+                units -> units.readCapacityUnits(100L).writeCapacityUnits(100L)));
     assertEquals(
         "TableWriteProvisionedThroughputExceeded",
         assertThrows(ProvisionedThroughputExceededException.class, () -> exhaust(sdk))
@@ -128,14 +125,11 @@ class QuotaIT {
   }
 
   private static void put(DynamoDbClient sdk, int key, int units) {
-    sdk.putItem(
-        put ->
-            put.tableName("Limited")
-                .item(
-                    TestTable.with(
-                        TestTable.key(key + "-" + units),
-                        "v",
-                        TestTable.s("x".repeat(units * 1000)))));
+    sdk.putItem(put ->
+        put.tableName("Limited")
+            .item(
+                TestTable.with(
+                    TestTable.key(key + "-" + units), "v", TestTable.s("x".repeat(units * 1000)))));
   }
 
   /** Returns the units per second that clients get when they ask for several times the limit. */
@@ -148,19 +142,18 @@ class QuotaIT {
 
   private static int write(List<DynamoDbClient> clients, int seconds) throws Exception {
     long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
-    return inParallel(
-        thread -> {
-          int units = 0;
-          while (System.nanoTime() < end) {
-            try {
-              put(clients.get(thread % clients.size()), thread, 4);
-              units += 4;
-            } catch (ProvisionedThroughputExceededException e) {
-              LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-            }
-          }
-          return units;
-        });
+    return inParallel(thread -> {
+      int units = 0;
+      while (System.nanoTime() < end) {
+        try {
+          put(clients.get(thread % clients.size()), thread, 4);
+          units += 4;
+        } catch (ProvisionedThroughputExceededException e) {
+          LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+        }
+      }
+      return units;
+    });
   }
 
   private static int inParallel(IntUnaryOperator task) throws Exception {

@@ -224,13 +224,12 @@ class RacingReadsIT {
   private List<String> scan(TestTable table, int segment, int segments) {
     List<String> keys = new ArrayList<>();
     client
-        .scanPaginator(
-            c ->
-                c.tableName(table.name())
-                    .segment(segment)
-                    .totalSegments(segments)
-                    .limit(5)
-                    .consistentRead(true))
+        .scanPaginator(c ->
+            c.tableName(table.name())
+                .segment(segment)
+                .totalSegments(segments)
+                .limit(5)
+                .consistentRead(true))
         .items()
         .forEach(item -> keys.add(item.get("pk").s()));
     return keys;

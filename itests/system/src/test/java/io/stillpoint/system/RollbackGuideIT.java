@@ -64,12 +64,11 @@ class RollbackGuideIT {
       admin.shell("backup:create", "Orders");
       TestTable late = TestTable.withHashKey(client, "Late");
       late.put(key("archived"));
-      client.updateContinuousBackups(
-          update ->
-              update
-                  .tableName("Late")
-                  .pointInTimeRecoverySpecification(
-                      recovery -> recovery.pointInTimeRecoveryEnabled(true)));
+      client.updateContinuousBackups(update ->
+          update
+              .tableName("Late")
+              .pointInTimeRecoverySpecification(
+                  recovery -> recovery.pointInTimeRecoveryEnabled(true)));
       Waits.until(
           "the store has the table and its archive",
           () ->

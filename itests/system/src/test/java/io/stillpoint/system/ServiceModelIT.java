@@ -138,12 +138,11 @@ class ServiceModelIT {
       for (int round = 0; round < 2; round++) {
         TableDescription created =
             client
-                .createTable(
-                    t ->
-                        t.tableName("instant")
-                            .billingMode("PAY_PER_REQUEST")
-                            .attributeDefinitions(TestTable.attribute("pk", ScalarAttributeType.S))
-                            .keySchema(TestTable.hash("pk")))
+                .createTable(t ->
+                    t.tableName("instant")
+                        .billingMode("PAY_PER_REQUEST")
+                        .attributeDefinitions(TestTable.attribute("pk", ScalarAttributeType.S))
+                        .keySchema(TestTable.hash("pk")))
                 .tableDescription();
         assertEquals("ACTIVE", created.tableStatusAsString());
         client.putItem(p -> p.tableName("instant").item(TestTable.key("a")));
@@ -158,13 +157,12 @@ class ServiceModelIT {
     try (DynamoDbClient client = SharedServer.client(server.endpoint())) {
       TableDescription source =
           client
-              .createTable(
-                  t ->
-                      t.tableName("encrypted")
-                          .billingMode("PAY_PER_REQUEST")
-                          .attributeDefinitions(TestTable.attribute("pk", ScalarAttributeType.S))
-                          .keySchema(TestTable.hash("pk"))
-                          .sseSpecification(s -> s.sseType("KMS").kmsMasterKeyId("alias/mine")))
+              .createTable(t ->
+                  t.tableName("encrypted")
+                      .billingMode("PAY_PER_REQUEST")
+                      .attributeDefinitions(TestTable.attribute("pk", ScalarAttributeType.S))
+                      .keySchema(TestTable.hash("pk"))
+                      .sseSpecification(s -> s.sseType("KMS").kmsMasterKeyId("alias/mine")))
               .tableDescription();
       String arn =
           client
@@ -181,11 +179,10 @@ class ServiceModelIT {
                   .backupStatusAsString()
                   .equals("AVAILABLE"));
       client.restoreTableFromBackup(r -> r.backupArn(arn).targetTableName("kept"));
-      client.restoreTableFromBackup(
-          r ->
-              r.backupArn(arn)
-                  .targetTableName("plain")
-                  .sseSpecificationOverride(s -> s.enabled(false)));
+      client.restoreTableFromBackup(r ->
+          r.backupArn(arn)
+              .targetTableName("plain")
+              .sseSpecificationOverride(s -> s.enabled(false)));
       assertEquals(
           source.sseDescription(),
           client.describeTable(t -> t.tableName("kept")).table().sseDescription());

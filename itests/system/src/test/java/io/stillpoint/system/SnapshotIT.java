@@ -129,24 +129,22 @@ class SnapshotIT {
       switch (i / WRITERS % 3) {
         case 0 -> client.deleteItem(d -> d.tableName(table).key(id));
         case 1 ->
-            client.updateItem(
-                u ->
-                    u.tableName(table)
-                        .key(id)
-                        .updateExpression("SET seen = :s")
-                        .expressionAttributeValues(Map.of(":s", AttributeValue.fromN("1"))));
+            client.updateItem(u ->
+                u.tableName(table)
+                    .key(id)
+                    .updateExpression("SET seen = :s")
+                    .expressionAttributeValues(Map.of(":s", AttributeValue.fromN("1"))));
         default ->
-            client.putItem(
-                p ->
-                    p.tableName(table)
-                        .item(
-                            Map.of(
-                                "country",
-                                country,
-                                "place",
-                                AttributeValue.fromS(key + "#new"),
-                                "name",
-                                AttributeValue.fromS("new"))));
+            client.putItem(p ->
+                p.tableName(table)
+                    .item(
+                        Map.of(
+                            "country",
+                            country,
+                            "place",
+                            AttributeValue.fromS(key + "#new"),
+                            "name",
+                            AttributeValue.fromS("new"))));
       }
       written.incrementAndGet();
     }

@@ -50,12 +50,8 @@ public final class StreamConsumer implements AutoCloseable {
 
   String iterator(String shard, ShardIteratorType type, String sequenceNumber) {
     return streams
-        .getShardIterator(
-            g ->
-                g.streamArn(arn)
-                    .shardId(shard)
-                    .shardIteratorType(type)
-                    .sequenceNumber(sequenceNumber))
+        .getShardIterator(g ->
+            g.streamArn(arn).shardId(shard).shardIteratorType(type).sequenceNumber(sequenceNumber))
         .shardIterator();
   }
 

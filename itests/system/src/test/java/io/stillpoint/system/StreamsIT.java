@@ -126,12 +126,11 @@ class StreamsIT {
               .anyMatch(stream -> stream.streamArn().equals(consumer.arn)));
       String timed =
           streams
-              .getShardIterator(
-                  g ->
-                      g.streamArn(consumer.arn)
-                          .shardId(shard)
-                          .shardIteratorType("AT_TIMESTAMP")
-                          .timestamp(between))
+              .getShardIterator(g ->
+                  g.streamArn(consumer.arn)
+                      .shardId(shard)
+                      .shardIteratorType("AT_TIMESTAMP")
+                      .timestamp(between))
               .shardIterator();
       assertEquals(all.subList(2, 4), streams.getRecords(g -> g.shardIterator(timed)).records());
       assertEquals(1, consumer.describe().shards().size());
@@ -165,17 +164,15 @@ class StreamsIT {
   void rebuildsDeletedTableFromConcurrentWritesAndLargeTransaction() throws Exception {
     TestTable table = create("stream-replica");
     try (StreamConsumer consumer = new StreamConsumer(client, table.name())) {
-      client.transactWriteItems(
-          t ->
-              t.transactItems(
-                  IntStream.range(0, 8)
-                      .mapToObj(i -> with(key("k" + i), "v", s("x".repeat(200_000))))
-                      .map(
-                          item ->
-                              TransactWriteItem.builder()
-                                  .put(p -> p.tableName(table.name()).item(item))
-                                  .build())
-                      .toList()));
+      client.transactWriteItems(t ->
+          t.transactItems(
+              IntStream.range(0, 8)
+                  .mapToObj(i -> with(key("k" + i), "v", s("x".repeat(200_000))))
+                  .map(item ->
+                      TransactWriteItem.builder()
+                          .put(p -> p.tableName(table.name()).item(item))
+                          .build())
+                  .toList()));
       Clients.runConcurrently(
           4,
           number -> {
@@ -205,10 +202,8 @@ class StreamsIT {
   void attributesExpiryToService() {
     TestTable table = create("stream-ttl");
     table.put(item("a", Instant.now().getEpochSecond() - 60));
-    client.updateTimeToLive(
-        u ->
-            u.tableName(table.name())
-                .timeToLiveSpecification(t -> t.attributeName("v").enabled(true)));
+    client.updateTimeToLive(u ->
+        u.tableName(table.name()).timeToLiveSpecification(t -> t.attributeName("v").enabled(true)));
     try (StreamConsumer consumer = new StreamConsumer(client, table.name())) {
       Record removal = consumer.await(2).get(1);
       assertEquals("REMOVE", removal.eventNameAsString());
@@ -230,10 +225,9 @@ class StreamsIT {
   }
 
   private void setStream(TestTable table, StreamViewType view) {
-    client.updateTable(
-        u ->
-            u.tableName(table.name())
-                .streamSpecification(s -> s.streamEnabled(view != null).streamViewType(view)));
+    client.updateTable(u ->
+        u.tableName(table.name())
+            .streamSpecification(s -> s.streamEnabled(view != null).streamViewType(view)));
     table.await(description -> description.tableStatus() == TableStatus.ACTIVE);
   }
 

@@ -53,12 +53,11 @@ class TablesIT {
     KeySchemaElement hash =
         KeySchemaElement.builder().attributeName("pk").keyType(KeyType.HASH).build();
     return client
-        .createTable(
-            t ->
-                t.tableName(name)
-                    .billingMode(BillingMode.PAY_PER_REQUEST)
-                    .attributeDefinitions(pk)
-                    .keySchema(hash))
+        .createTable(t ->
+            t.tableName(name)
+                .billingMode(BillingMode.PAY_PER_REQUEST)
+                .attributeDefinitions(pk)
+                .keySchema(hash))
         .tableDescription();
   }
 
@@ -101,9 +100,8 @@ class TablesIT {
     Clients.runConcurrently(
         3,
         i ->
-            retryOn503(
-                () ->
-                    client.tagResource(r -> r.resourceArn(arn).tags(List.of(tag("k" + i, "v"))))));
+            retryOn503(() ->
+                client.tagResource(r -> r.resourceArn(arn).tags(List.of(tag("k" + i, "v"))))));
     retryOn503(() -> client.tagResource(r -> r.resourceArn(arn).tags(tag("k1", ""))));
     retryOn503(() -> client.untagResource(r -> r.resourceArn(arn).tagKeys("k2", "absent")));
     var tooMany = IntStream.range(0, 49).mapToObj(i -> tag("more" + i, "")).toList();

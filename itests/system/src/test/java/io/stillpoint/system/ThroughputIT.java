@@ -71,16 +71,14 @@ class ThroughputIT {
     assertEquals(List.of(12_000L, 5_000L, "ACTIVE"), warm(index(table)));
 
     GlobalSecondaryIndexUpdate change =
-        indexUpdate(
-            i ->
-                i.onDemandThroughput(maximum(null, 40L))
-                    .warmThroughput(w -> w.readUnitsPerSecond(14_000L)));
+        indexUpdate(i ->
+            i.onDemandThroughput(maximum(null, 40L))
+                .warmThroughput(w -> w.readUnitsPerSecond(14_000L)));
     table =
-        update(
-            t ->
-                t.onDemandThroughput(maximum(-1L, null))
-                    .warmThroughput(w -> w.writeUnitsPerSecond(6_000L))
-                    .globalSecondaryIndexUpdates(change));
+        update(t ->
+            t.onDemandThroughput(maximum(-1L, null))
+                .warmThroughput(w -> w.writeUnitsPerSecond(6_000L))
+                .globalSecondaryIndexUpdates(change));
     assertEquals(maximum(null, 200L), table.onDemandThroughput());
     assertEquals(List.of(13_000L, 6_000L, "ACTIVE"), warm(table));
     assertEquals(maximum(30L, 40L), index(table).onDemandThroughput());
@@ -125,13 +123,12 @@ class ThroughputIT {
             .applyMutation(index)
             .build();
     client.createTable(
-        table.andThen(
-            t ->
-                t.tableName(name)
-                    .billingMode("PAY_PER_REQUEST")
-                    .attributeDefinitions(attribute)
-                    .keySchema(KEY)
-                    .globalSecondaryIndexes(global)));
+        table.andThen(t ->
+            t.tableName(name)
+                .billingMode("PAY_PER_REQUEST")
+                .attributeDefinitions(attribute)
+                .keySchema(KEY)
+                .globalSecondaryIndexes(global)));
     return awaitActive();
   }
 

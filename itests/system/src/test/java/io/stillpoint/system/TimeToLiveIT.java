@@ -36,10 +36,9 @@ class TimeToLiveIT {
   }
 
   private void set(String attribute, boolean enabled) {
-    client.updateTimeToLive(
-        r ->
-            r.tableName(TABLE)
-                .timeToLiveSpecification(t -> t.attributeName(attribute).enabled(enabled)));
+    client.updateTimeToLive(r ->
+        r.tableName(TABLE)
+            .timeToLiveSpecification(t -> t.attributeName(attribute).enabled(enabled)));
   }
 
   private TimeToLiveDescription describe() {

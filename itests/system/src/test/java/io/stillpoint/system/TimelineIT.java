@@ -151,13 +151,12 @@ class TimelineIT {
               .keySchema(TestTable.hash(attribute))
               .projection(TestTable.KEYS_ONLY)
               .build();
-      client.updateTable(
-          update ->
-              update
-                  .tableName("Orders")
-                  .attributeDefinitions(TestTable.attribute(attribute, ScalarAttributeType.S))
-                  .globalSecondaryIndexUpdates(
-                      GlobalSecondaryIndexUpdate.builder().create(index).build()));
+      client.updateTable(update ->
+          update
+              .tableName("Orders")
+              .attributeDefinitions(TestTable.attribute(attribute, ScalarAttributeType.S))
+              .globalSecondaryIndexUpdates(
+                  GlobalSecondaryIndexUpdate.builder().create(index).build()));
       orders.await(
           table -> table.globalSecondaryIndexes().get(0).indexStatus() == IndexStatus.ACTIVE);
     }
@@ -246,11 +245,10 @@ class TimelineIT {
     Map<String, List<String>> config = backend.config(database);
     try (Server server = new Server("only", config).awaitExtra()) {
       TestTable.withHashKey(server.client, "Orders");
-      server.client.updateContinuousBackups(
-          update ->
-              update
-                  .tableName("Orders")
-                  .pointInTimeRecoverySpecification(on -> on.pointInTimeRecoveryEnabled(true)));
+      server.client.updateContinuousBackups(update ->
+          update
+              .tableName("Orders")
+              .pointInTimeRecoverySpecification(on -> on.pointInTimeRecoveryEnabled(true)));
       server.put(0, 5);
       Waits.untilRestorable(server.client, "Orders", Instant.now());
     }

@@ -101,13 +101,12 @@ class TransactionsIT {
     TestTable two = TestTable.withHashKey(client, "transactions-all-2");
     one.put(item("gone", 1));
     two.put(item("sum", 40));
-    client.transactWriteItems(
-        t ->
-            t.transactItems(
-                put(one, item("new", 7)),
-                delete(one, "gone"),
-                add(two, "sum", 2),
-                absent(two, "never")));
+    client.transactWriteItems(t ->
+        t.transactItems(
+            put(one, item("new", 7)),
+            delete(one, "gone"),
+            add(two, "sum", 2),
+            absent(two, "never")));
     assertEquals(List.of(item("new", 7)), one.scan());
     List<ItemResponse> read =
         client
@@ -129,13 +128,12 @@ class TransactionsIT {
         assertThrows(
             TransactionCanceledException.class,
             () ->
-                client.transactWriteItems(
-                    t ->
-                        t.transactItems(
-                            put(two, item("new", 7)),
-                            putNew(one, item("held", 9)),
-                            add(two, "fine", 2),
-                            absent(two, "also"))));
+                client.transactWriteItems(t ->
+                    t.transactItems(
+                        put(two, item("new", 7)),
+                        putNew(one, item("held", 9)),
+                        add(two, "fine", 2),
+                        absent(two, "also"))));
     List<CancellationReason> reasons = canceled.cancellationReasons();
     assertEquals(
         List.of("None", "ConditionalCheckFailed", "None", "ConditionalCheckFailed"),

@@ -73,12 +73,9 @@ public final class Catalog {
     return database
         .read(true, call.deadline(), view -> findOrRequireFree(view, request))
         .map(TableRecord::table)
-        .orElseGet(
-            () ->
-                create(
-                    request,
-                    new Reservations(database).reserve(request.id(), call.deadline()),
-                    call));
+        .orElseGet(() ->
+            create(
+                request, new Reservations(database).reserve(request.id(), call.deadline()), call));
   }
 
   private StoredTable create(NewTable request, String collection, Call<?> call) {

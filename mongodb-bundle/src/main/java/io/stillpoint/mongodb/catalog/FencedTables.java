@@ -121,10 +121,8 @@ public final class FencedTables {
             view -> {
               TableRecord record =
                   Catalog.find(view, table.table())
-                      .orElseThrow(
-                          () ->
-                              new StaleTableException(
-                                  new CommitOutcome.Stale(table.table(), 0, null)));
+                      .orElseThrow(() ->
+                          new StaleTableException(new CommitOutcome.Stale(table.table(), 0, null)));
               CommitOutcome.Stale stale = table.fence(record.table());
               if (stale != null) {
                 throw new StaleTableException(stale);

@@ -56,17 +56,16 @@ final class Placements {
         .calls()
         .<Placement>start(next, call -> read(record, next))
         .stage()
-        .whenComplete(
-            (placement, failure) -> {
-              if (failure == null) {
-                byCollection.put(record.collection(), new Cached(placement, next));
-              } else {
-                LOG.info(
-                    "Cannot read the chunks of table {}, so its requests may be slower: {}",
-                    record.table().name(),
-                    failure.getMessage());
-              }
-            });
+        .whenComplete((placement, failure) -> {
+          if (failure == null) {
+            byCollection.put(record.collection(), new Cached(placement, next));
+          } else {
+            LOG.info(
+                "Cannot read the chunks of table {}, so its requests may be slower: {}",
+                record.table().name(),
+                failure.getMessage());
+          }
+        });
   }
 
   /** The MongoDB manual's "Config Database" describes these two collections. */

@@ -44,12 +44,11 @@ public final class Call<T> {
   /** Runs an action, which must not block, if the call fails. */
   public void onFailure(Consumer<Throwable> action) {
     stage()
-        .whenComplete(
-            (value, failure) -> {
-              if (failure != null) {
-                action.accept(failure);
-              }
-            });
+        .whenComplete((value, failure) -> {
+          if (failure != null) {
+            action.accept(failure);
+          }
+        });
   }
 
   public synchronized boolean hasFailed() {

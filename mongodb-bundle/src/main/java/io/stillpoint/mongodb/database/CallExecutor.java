@@ -56,13 +56,12 @@ public final class CallExecutor implements Executor, AutoCloseable {
     Call<T> call = new Call<>(instance, deadline);
     inFlight.add(call);
     call.stage()
-        .whenComplete(
-            (value, error) -> {
-              inFlight.remove(call);
-              if (error instanceof TransientException || error instanceof OutcomeUnknownException) {
-                failures.increment();
-              }
-            });
+        .whenComplete((value, error) -> {
+          inFlight.remove(call);
+          if (error instanceof TransientException || error instanceof OutcomeUnknownException) {
+            failures.increment();
+          }
+        });
     if (aborted != null) {
       call.fail(aborted);
     } else if (deadline.hasPassed()) {

@@ -324,14 +324,13 @@ public final class Database implements AutoCloseable {
         deadline,
         MongoErrors::isRestartable,
         () ->
-            inSession(
-                session -> {
-                  try (Transaction transaction = new Transaction(this, session, deadline)) {
-                    T result = body.apply(transaction);
-                    transaction.commit();
-                    return result;
-                  }
-                }));
+            inSession(session -> {
+              try (Transaction transaction = new Transaction(this, session, deadline)) {
+                T result = body.apply(transaction);
+                transaction.commit();
+                return result;
+              }
+            }));
   }
 
   /** Runs work in a session of its own, and through one router. */

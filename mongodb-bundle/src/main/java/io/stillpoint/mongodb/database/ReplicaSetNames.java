@@ -24,9 +24,8 @@ final class ReplicaSetNames implements ServerListener {
   Optional<String> mismatch(String required) {
     return Optional.ofNullable(last)
         .filter(host -> required != null && !required.equals(host.getSetName()))
-        .map(
-            host ->
-                "%s belongs to the replica set '%s', not '%s'"
-                    .formatted(host.getAddress(), host.getSetName(), required));
+        .map(host ->
+            "%s belongs to the replica set '%s', not '%s'"
+                .formatted(host.getAddress(), host.getSetName(), required));
   }
 }

@@ -138,11 +138,10 @@ final class QueryReader {
             (long) group.size() * LargeReads.BYTES_PER_CALL,
             chunks.stream().mapToInt(Chunk::limit).sum());
     return view.queryTogether(finds, EntryDocuments.stageOmittingValuesOver(maxValueBytes))
-        .map(
-            documents -> {
-              tables.check(documents.get(fence), record);
-              return new Reply(record, fence, view.fixedTime(), chunks, documents);
-            });
+        .map(documents -> {
+          tables.check(documents.get(fence), record);
+          return new Reply(record, fence, view.fixedTime(), chunks, documents);
+        });
   }
 
   private Chunk plan(Query query, TableRecord record) {

@@ -82,11 +82,10 @@ final class RangeReader {
           TableRecord record = tables.resolve(request.table(), deadline);
           String fence =
               tables.fenceNear(record, EntryDocuments.id(request.space(), request.range().first()));
-          view.prepare(
-              reader -> {
-                scan(reader, record, request, indexed, turn);
-                reader.findById(record.collection(), fence);
-              });
+          view.prepare(reader -> {
+            scan(reader, record, request, indexed, turn);
+            reader.findById(record.collection(), fence);
+          });
           Page page = scan(view, record, request, indexed, turn);
           tables.check(view, record, fence);
           record.requireSpace(request.space());

@@ -83,10 +83,8 @@ final class SpaceSizeEstimator {
             document());
     return QueryResult.of(database.run(command, deadline)).documents().stream()
         .findFirst()
-        .map(
-            sum ->
-                new SpaceSize(
-                    sum.getNumber("entries").longValue(), sum.getNumber("bytes").longValue()))
+        .map(sum ->
+            new SpaceSize(sum.getNumber("entries").longValue(), sum.getNumber("bytes").longValue()))
         .orElse(new SpaceSize(0, 0));
   }
 }

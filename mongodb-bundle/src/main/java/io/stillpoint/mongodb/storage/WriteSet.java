@@ -196,14 +196,11 @@ final class WriteSet {
   /** Returns the index entries to delete. They nearly always exist, so they need no placeholder. */
   private Set<String> presumedPresent() {
     Set<String> presumed = new HashSet<>();
-    ids.forEach(
-        (change, id) -> {
-          if (Spaces.isIndex(change.space())
-              && changed.containsKey(id)
-              && changed.get(id) == null) {
-            presumed.add(id);
-          }
-        });
+    ids.forEach((change, id) -> {
+      if (Spaces.isIndex(change.space()) && changed.containsKey(id) && changed.get(id) == null) {
+        presumed.add(id);
+      }
+    });
     return presumed;
   }
 

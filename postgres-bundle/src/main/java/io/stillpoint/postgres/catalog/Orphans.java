@@ -99,14 +99,12 @@ public final class Orphans {
       }
     }
     List<String> dropped = new ArrayList<>();
-    tables.forEach(
-        (id, relations) ->
-            dropped.addAll(
-                databases
-                    .catalog()
-                    .write(
-                        session -> reclaim(session, new TableId(id), relations, deadline),
-                        deadline)));
+    tables.forEach((id, relations) ->
+        dropped.addAll(
+            databases
+                .catalog()
+                .write(
+                    session -> reclaim(session, new TableId(id), relations, deadline), deadline)));
     return dropped;
   }
 

@@ -59,7 +59,8 @@ final class LockWaitSampler {
           'in its transaction for ' || extract(epoch FROM now() - a.xact_start)::bigint || ' s',
           (SELECT min('itself waiting for a lock') FROM locks l WHERE l.pid = b.pid AND NOT granted)),
         CASE WHEN a.backend_start IS NULL THEN quote_ident(current_user) END
-      FROM blockers b LEFT JOIN pg_stat_activity a USING (pid) ORDER BY 1""";
+      FROM blockers b LEFT JOIN pg_stat_activity a USING (pid) ORDER BY 1\
+      """;
 
   /**
    * Lists each {@link Access} that the given sessions prevent. A session that only waits for a
@@ -78,7 +79,8 @@ final class LockWaitSampler {
         ('EXCLUSIVE_ADVISORY', 'advisory', '{ExclusiveLock, ShareLock}')) c (access, locktype, modes)
         ON c.locktype = l.locktype AND l.mode = ANY (c.modes::text[])
       WHERE coalesce(l.pid, 0) = ANY (?::integer[]) AND l.objsubid IS DISTINCT FROM 2
-      AND l.database = (SELECT oid FROM pg_database WHERE datname = current_database())""";
+      AND l.database = (SELECT oid FROM pg_database WHERE datname = current_database())\
+      """;
 
   /** Has a warning for each session that has blocked for some seconds. */
   record Findings(List<String> warnings, LongLocks locks) {

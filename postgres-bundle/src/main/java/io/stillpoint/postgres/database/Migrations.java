@@ -44,28 +44,29 @@ final class Migrations {
    */
   private static final String WRITE_ITEMS =
       """
-    CREATE FUNCTION write_items(relations text[], statements text[], tables uuid[],
-        revisions bigint[], table_locks bigint[], stripes bigint[], exclusive boolean[],
-        p bytea[], t bytea[], d bytea[], w bytea[], v bytea[], x bytea[], lock_millis text)
-    RETURNS SETOF bytea LANGUAGE plpgsql AS $$
-    DECLARE written bigint;
-    BEGIN
-      PERFORM set_config('lock_timeout', lock_millis, true);
-      FOR i IN 1 .. cardinality(relations) LOOP
-        EXECUTE 'LOCK TABLE ' || relations[i] || ' IN ROW EXCLUSIVE MODE';
-        PERFORM FROM fence f
-          WHERE f.table_id = tables[i] AND f.revision = revisions[i] AND f.state = 'LIVE';
-        CONTINUE WHEN NOT FOUND;
-        CONTINUE WHEN NOT pg_try_advisory_xact_lock_shared(table_locks[i]);
-        CONTINUE WHEN NOT (CASE WHEN exclusive[i] THEN pg_try_advisory_xact_lock(stripes[i])
-          ELSE pg_try_advisory_xact_lock_shared(stripes[i]) END);
-        EXECUTE statements[i] USING p[i], t[i], d[i], w[i], v[i], x[i];
-        GET DIAGNOSTICS written = ROW_COUNT;
-        IF written > 0 THEN
-          RETURN NEXT w[i];
-        END IF;
-      END LOOP;
-    END $$""";
+      CREATE FUNCTION write_items(relations text[], statements text[], tables uuid[],
+          revisions bigint[], table_locks bigint[], stripes bigint[], exclusive boolean[],
+          p bytea[], t bytea[], d bytea[], w bytea[], v bytea[], x bytea[], lock_millis text)
+      RETURNS SETOF bytea LANGUAGE plpgsql AS $$
+      DECLARE written bigint;
+      BEGIN
+        PERFORM set_config('lock_timeout', lock_millis, true);
+        FOR i IN 1 .. cardinality(relations) LOOP
+          EXECUTE 'LOCK TABLE ' || relations[i] || ' IN ROW EXCLUSIVE MODE';
+          PERFORM FROM fence f
+            WHERE f.table_id = tables[i] AND f.revision = revisions[i] AND f.state = 'LIVE';
+          CONTINUE WHEN NOT FOUND;
+          CONTINUE WHEN NOT pg_try_advisory_xact_lock_shared(table_locks[i]);
+          CONTINUE WHEN NOT (CASE WHEN exclusive[i] THEN pg_try_advisory_xact_lock(stripes[i])
+            ELSE pg_try_advisory_xact_lock_shared(stripes[i]) END);
+          EXECUTE statements[i] USING p[i], t[i], d[i], w[i], v[i], x[i];
+          GET DIAGNOSTICS written = ROW_COUNT;
+          IF written > 0 THEN
+            RETURN NEXT w[i];
+          END IF;
+        END LOOP;
+      END $$\
+      """;
 
   private static final List<String> INITIAL_SCHEMA =
       List.of(

@@ -30,7 +30,8 @@ final class OldestSnapshot {
         (2, CASE WHEN datname IS NULL OR datname = current_database() THEN backend_xmin END)) h (rank, horizon)
       WHERE horizon IS NOT NULL AND pid <> pg_backend_pid()
       AND pid NOT IN (SELECT pid FROM pg_stat_progress_vacuum)
-      ORDER BY age DESC, rank, pid LIMIT 1""";
+      ORDER BY age DESC, rank, pid LIMIT 1\
+      """;
 
   private record Holder(int pid, String horizon) {}
 

@@ -35,7 +35,8 @@ public final class OwnerRole {
         WHEN current_setting('server_version_num')::integer < 160000 THEN 'MEMBER' ELSE 'SET' END)
       AND coalesce(
         has_schema_privilege(r.oid, n.oid, 'USAGE') AND has_schema_privilege(r.oid, n.oid, 'CREATE'),
-        has_database_privilege(r.oid, d.oid, 'CREATE'))"""
+        has_database_privilege(r.oid, d.oid, 'CREATE'))\
+      """
           .formatted(ESTABLISHED);
 
   private static final String SELECT_INACCESSIBLE =
@@ -43,7 +44,8 @@ public final class OwnerRole {
       SELECT c.relowner::regrole::text, quote_ident(current_user)
       FROM pg_namespace n JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = 'migrations'
       WHERE n.nspname = '%s'
-      AND NOT (has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT'))""";
+      AND NOT (has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT'))\
+      """;
 
   private static final String SELECT_STRAYS =
       """
@@ -53,7 +55,8 @@ public final class OwnerRole {
       JOIN pg_roles r ON r.oid = coalesce((SELECT oid FROM pg_roles WHERE rolname = ?), %s)
       JOIN pg_class c ON c.relnamespace = n.oid AND c.relkind = 'r'
       WHERE n.nspname = ? AND NOT pg_has_role(r.oid, c.relowner, 'USAGE')
-      GROUP BY 1, 2 ORDER BY 1"""
+      GROUP BY 1, 2 ORDER BY 1\
+      """
           .formatted(ESTABLISHED);
 
   private OwnerRole() {}

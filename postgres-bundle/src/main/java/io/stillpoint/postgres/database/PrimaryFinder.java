@@ -318,9 +318,8 @@ final class PrimaryFinder {
   private List<CompletableFuture<Result>> askAll(List<Host> hosts) {
     String thread = "stillpoint-postgres-probe-" + instance;
     return hosts.stream()
-        .map(
-            host ->
-                CompletableFuture.supplyAsync(() -> ask(host), task -> Threads.start(thread, task)))
+        .map(host ->
+            CompletableFuture.supplyAsync(() -> ask(host), task -> Threads.start(thread, task)))
         .toList();
   }
 

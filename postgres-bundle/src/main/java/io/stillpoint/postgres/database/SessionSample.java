@@ -67,7 +67,8 @@ record SessionSample(Replication replication, String login, List<Activity> sessi
           AND application_name LIKE 'stillpoint %'
           AND query_start < now() - interval '3 s' AND query NOT LIKE '% CONCURRENTLY %')
         THEN 'STALLED' ELSE 'SYNCHRONOUS' END AS replication) r
-      LEFT JOIN sessions ON application_name = current_setting('application_name')""";
+      LEFT JOIN sessions ON application_name = current_setting('application_name')\
+      """;
 
   /** Asks the database, on a connection in auto-commit mode. */
   static SessionSample take(Connection connection) throws SQLException {

@@ -31,7 +31,8 @@ final class StalledSessions {
       WHERE (SELECT set_config('role', 'none', true)) IS NOT NULL AND pid = ?
       AND datname = current_database() AND application_name = current_setting('application_name')
       AND state <> 'idle' AND wait_event_type = 'Client'
-      AND state_change < now() - ? * interval '1 ms'""";
+      AND state_change < now() - ? * interval '1 ms'\
+      """;
 
   private final Address address;
 

@@ -71,10 +71,9 @@ public final class PostgresSnapshots implements SnapshotEngine {
     Databases databases = current.get();
     // A failed attempt releases everything, so it can be retried on another connection.
     Retry retry =
-        Retry.when(
-            (failure, attempts) ->
-                databases.data().allowsRetry(failure, attempts)
-                    && databases.catalog().allowsRetry(failure, attempts));
+        Retry.when((failure, attempts) ->
+            databases.data().allowsRetry(failure, attempts)
+                && databases.catalog().allowsRetry(failure, attempts));
     try {
       return retry.call(deadline, () -> open(databases, accountId, tableName, deadline));
     } catch (SQLException e) {

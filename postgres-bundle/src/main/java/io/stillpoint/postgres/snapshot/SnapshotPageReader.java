@@ -43,17 +43,16 @@ final class SnapshotPageReader implements PagedSnapshot.PageReader {
   @Override
   public PagedSnapshot.Page next() {
     try {
-      return transaction.read(
-          session -> {
-            listener.beforeFetch(session);
-            if (cursor == null) {
-              cursor = PageCursor.open(session, query, pageEntries);
-            }
-            Queue<Entry> next = cursor.next();
-            PagedSnapshot.Page page = new PagedSnapshot.Page(next, !cursor.hasMore());
-            listener.afterFetch();
-            return page;
-          });
+      return transaction.read(session -> {
+        listener.beforeFetch(session);
+        if (cursor == null) {
+          cursor = PageCursor.open(session, query, pageEntries);
+        }
+        Queue<Entry> next = cursor.next();
+        PagedSnapshot.Page page = new PagedSnapshot.Page(next, !cursor.hasMore());
+        listener.afterFetch();
+        return page;
+      });
     } catch (SQLException e) {
       throw fail(e);
     } catch (IllegalArgumentException e) {

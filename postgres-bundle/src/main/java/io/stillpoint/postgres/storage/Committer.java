@@ -283,18 +283,16 @@ final class Committer {
     }
     if (lockWaiters.tryAcquire()) {
       var unused =
-          Stages.call(
-                  () ->
-                      CompletableFuture.runAsync(
-                          () -> write(List.of(pending), pending.waitingMode()), executor))
-              .whenComplete(
-                  (done, failure) -> {
-                    lockWaiters.release();
-                    Throwable cause = Stages.unwrap(failure);
-                    if (cause != null) {
-                      pending.fail(cause);
-                    }
-                  });
+          Stages.call(() ->
+                  CompletableFuture.runAsync(
+                      () -> write(List.of(pending), pending.waitingMode()), executor))
+              .whenComplete((done, failure) -> {
+                lockWaiters.release();
+                Throwable cause = Stages.unwrap(failure);
+                if (cause != null) {
+                  pending.fail(cause);
+                }
+              });
     } else {
       long delay =
           lockedRows.containsAny(pending) && pending.skips() > SKIPS_BEFORE_WAITING

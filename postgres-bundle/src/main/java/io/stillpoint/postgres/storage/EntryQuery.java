@@ -198,15 +198,14 @@ final class EntryQuery {
     for (int ordinal = 0; ordinal < tables.size(); ordinal++) {
       appendFence(sql.append(ordinal == 0 ? "" : " UNION ALL "), ordinal);
     }
-    lookupsByRelation.forEach(
-        (relation, lookups) -> {
-          sql.append(" UNION ALL ");
-          if (keys.size() == 1) {
-            appendSingleEntry(sql, relation, lookups.get(0));
-          } else {
-            appendEntries(sql, relation, lookups);
-          }
-        });
+    lookupsByRelation.forEach((relation, lookups) -> {
+      sql.append(" UNION ALL ");
+      if (keys.size() == 1) {
+        appendSingleEntry(sql, relation, lookups.get(0));
+      } else {
+        appendEntries(sql, relation, lookups);
+      }
+    });
     return sql;
   }
 

@@ -60,12 +60,11 @@ final class OutboxAdvancer {
   CompletionStage<CommitOutcome> observe(Batch batch, CompletionStage<CommitOutcome> commit) {
     for (Change change : batch.changes()) {
       if (consumes(change)) {
-        return commit.whenComplete(
-            (outcome, failure) -> {
-              if (outcome instanceof CommitOutcome.Applied) {
-                count(batch.changes().stream().filter(OutboxAdvancer::consumes).toList());
-              }
-            });
+        return commit.whenComplete((outcome, failure) -> {
+          if (outcome instanceof CommitOutcome.Applied) {
+            count(batch.changes().stream().filter(OutboxAdvancer::consumes).toList());
+          }
+        });
       }
     }
     return commit;

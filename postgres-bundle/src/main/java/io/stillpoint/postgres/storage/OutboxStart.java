@@ -40,7 +40,8 @@ record OutboxStart(TableId table) {
         INSERT INTO %1$s VALUES (
           decode('ff', 'hex') || int8send(generation - 1) || coalesce(first_live, consumed),
           '', '', '', '');
-      END $$""";
+      END $$\
+      """;
 
   /** Returns an expression for the start, which is null until the first advance. */
   static String expression(Relation outbox) {

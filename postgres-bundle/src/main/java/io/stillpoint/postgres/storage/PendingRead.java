@@ -41,13 +41,12 @@ record PendingRead<Q, R>(
     var unused =
         calls
             .submit(deadline, read)
-            .whenComplete(
-                (value, failure) -> {
-                  if (failure == null) {
-                    result.complete(value);
-                  } else {
-                    fail(failure);
-                  }
-                });
+            .whenComplete((value, failure) -> {
+              if (failure == null) {
+                result.complete(value);
+              } else {
+                fail(failure);
+              }
+            });
   }
 }

@@ -223,13 +223,12 @@ class RowLockingTest {
     try (Connection other = openTransaction("SELECT 1 FROM jobs WHERE id = 'a' FOR UPDATE")) {
       Deadline deadline = Deadline.after(Duration.ofSeconds(5));
       CompletableFuture<String> claim =
-          CompletableFuture.supplyAsync(
-              () ->
-                  store
-                      .jobs()
-                      .claim("q", "w", Duration.ofHours(1), deadline)
-                      .map(c -> c.job().id())
-                      .orElse("none"));
+          CompletableFuture.supplyAsync(() ->
+              store
+                  .jobs()
+                  .claim("q", "w", Duration.ofHours(1), deadline)
+                  .map(c -> c.job().id())
+                  .orElse("none"));
       String claimed =
           claim.handle((id, failure) -> failure == null ? id : "nothing: " + failure).get();
       assertEquals("b", claimed, "[COORD-5/skips] a claim does not wait for another claim");

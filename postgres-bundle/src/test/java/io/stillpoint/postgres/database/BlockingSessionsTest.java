@@ -90,13 +90,11 @@ class BlockingSessionsTest {
   }
 
   private void startWrite(Database database) {
-    threads.submit(
-        () ->
-            database.writeVoid(
-                session ->
-                    session.execute(
-                        "INSERT INTO meta SELECT 'a', '' FROM pg_advisory_xact_lock(1)"),
-                Deadline.after(TIMEOUT)));
+    threads.submit(() ->
+        database.writeVoid(
+            session ->
+                session.execute("INSERT INTO meta SELECT 'a', '' FROM pg_advisory_xact_lock(1)"),
+            Deadline.after(TIMEOUT)));
   }
 
   private static String awaitWarnings(Database database, int sessions) {

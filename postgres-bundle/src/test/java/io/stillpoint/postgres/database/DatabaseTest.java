@@ -195,18 +195,17 @@ class DatabaseTest {
     CompletableFuture<?>[] holders = new CompletableFuture<?>[2];
     for (int i = 0; i < 2; i++) {
       holders[i] =
-          CompletableFuture.runAsync(
-              () ->
-                  database.read(
-                      session -> {
-                        held.countDown();
-                        try {
-                          return release.await(10, TimeUnit.SECONDS);
-                        } catch (InterruptedException e) {
-                          throw new IllegalStateException(e);
-                        }
-                      },
-                      defaultDeadline()));
+          CompletableFuture.runAsync(() ->
+              database.read(
+                  session -> {
+                    held.countDown();
+                    try {
+                      return release.await(10, TimeUnit.SECONDS);
+                    } catch (InterruptedException e) {
+                      throw new IllegalStateException(e);
+                    }
+                  },
+                  defaultDeadline()));
     }
     assertTrue(held.await(10, TimeUnit.SECONDS), "both connections are held within 10 s");
     TransientException failure =
@@ -364,11 +363,10 @@ class DatabaseTest {
   @Tag("RT-4")
   void abortFailsRunningAndLaterCalls() throws Exception {
     CompletableFuture<WriteOutcome<Integer>> sleeps =
-        CompletableFuture.supplyAsync(
-            () ->
-                database.submit(
-                    session -> queryInt(session, "SELECT count(*) FROM pg_sleep(30)"),
-                    defaultDeadline()));
+        CompletableFuture.supplyAsync(() ->
+            database.submit(
+                session -> queryInt(session, "SELECT count(*) FROM pg_sleep(30)"),
+                defaultDeadline()));
     awaitSleeping();
     database.abort("aborted by the test");
     assertInstanceOf(WriteOutcome.NotApplied.class, sleeps.get(10, TimeUnit.SECONDS));

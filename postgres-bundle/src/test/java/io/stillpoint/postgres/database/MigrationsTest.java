@@ -75,11 +75,10 @@ class MigrationsTest {
       List<Future<?>> opened = new ArrayList<>();
       for (int i = 0; i < 4; i++) {
         opened.add(
-            pool.submit(
-                () -> {
-                  TestDatabases.open(TestAddresses.of(name), 2).close();
-                  return null;
-                }));
+            pool.submit(() -> {
+              TestDatabases.open(TestAddresses.of(name), 2).close();
+              return null;
+            }));
       }
       for (Future<?> future : opened) {
         future.get(30, TimeUnit.SECONDS);

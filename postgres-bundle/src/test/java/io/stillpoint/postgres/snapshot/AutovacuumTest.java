@@ -151,16 +151,15 @@ class AutovacuumTest {
     start(TestAddresses::of);
     StoredTable table = createTableUnderVacuum();
     CompletableFuture<StoredTable> change =
-        CompletableFuture.supplyAsync(
-            () ->
-                fixture
-                    .storage()
-                    .alter(
-                        table.id(),
-                        table.revision(),
-                        table.document(),
-                        table.spaces(),
-                        Deadline.after(TIMEOUT)));
+        CompletableFuture.supplyAsync(() ->
+            fixture
+                .storage()
+                .alter(
+                    table.id(),
+                    table.revision(),
+                    table.document(),
+                    table.spaces(),
+                    Deadline.after(TIMEOUT)));
     LockWaits.await(
         fixture.database, "relation", 1, change, "[DDB-5/waits] a change waits for a vacuum");
     try (Connection writer = TestServer.connect(fixture.database);

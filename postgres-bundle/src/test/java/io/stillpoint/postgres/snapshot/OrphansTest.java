@@ -246,14 +246,13 @@ class OrphansTest {
     for (int client = 0; client < 3; client++) {
       String name = "Busy" + client;
       busy.add(
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 0; i < 10; i++) {
-                  StoredTable table = fixture.create(name);
-                  assertItemCount(table, 0, "[DROP-11/busy] a new table is intact");
-                  fixture.storage().delete(table.id(), TableFixture.defaultDeadline());
-                }
-              }));
+          CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 10; i++) {
+              StoredTable table = fixture.create(name);
+              assertItemCount(table, 0, "[DROP-11/busy] a new table is intact");
+              fixture.storage().delete(table.id(), TableFixture.defaultDeadline());
+            }
+          }));
     }
     CompletableFuture<Void> all = CompletableFuture.allOf(busy.toArray(CompletableFuture[]::new));
     while (!all.isDone()) {

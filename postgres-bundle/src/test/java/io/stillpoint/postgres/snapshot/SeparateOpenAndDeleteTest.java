@@ -65,17 +65,16 @@ class SeparateOpenAndDeleteTest extends OpenAndDeleteTest {
     StoredTable table = fixture.create("Cities");
     fixture.load(table, 0, 20, 10);
     AtomicReference<CompletableFuture<Optional<StoredTable>>> deleted = new AtomicReference<>();
-    installAtStep.accept(
-        () -> {
-          CompletableFuture<Optional<StoredTable>> deleting =
-              CompletableFuture.supplyAsync(() -> delete(table));
-          try {
-            LockWaits.await(fixture.catalog, "transactionid", 1, deleting, message);
-          } catch (SQLException e) {
-            throw new AssertionError(e);
-          }
-          deleted.set(deleting);
-        });
+    installAtStep.accept(() -> {
+      CompletableFuture<Optional<StoredTable>> deleting =
+          CompletableFuture.supplyAsync(() -> delete(table));
+      try {
+        LockWaits.await(fixture.catalog, "transactionid", 1, deleting, message);
+      } catch (SQLException e) {
+        throw new AssertionError(e);
+      }
+      deleted.set(deleting);
+    });
     assertEquals(
         20,
         TableFixture.drain(fixture.open("Cities").items()).size(),

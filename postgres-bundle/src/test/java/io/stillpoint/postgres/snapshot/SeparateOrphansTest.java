@@ -39,12 +39,11 @@ class SeparateOrphansTest extends OrphansTest {
       statement.execute(
           "LOCK TABLE " + TableFixture.relation(orphaned, Spaces.ITEMS) + " IN SHARE MODE");
       reclaimed =
-          CompletableFuture.supplyAsync(
-              () ->
-                  fixture
-                      .storage()
-                      .diagnostics()
-                      .reclaim(relations(orphaned), TableFixture.defaultDeadline()));
+          CompletableFuture.supplyAsync(() ->
+              fixture
+                  .storage()
+                  .diagnostics()
+                  .reclaim(relations(orphaned), TableFixture.defaultDeadline()));
       LockWaits.await(fixture.database, "relation", 1, reclaimed, "the drop waits for a reader");
       created = CompletableFuture.supplyAsync(() -> create(orphaned, orphaned.id(), "Lost"));
       LockWaits.await(

@@ -151,11 +151,10 @@ class CommitterTest {
     }
     Entry old = read("a");
     var outcomes =
-        inOneGroup(
-            () -> {
-              succeeding.add(startIndexedInsert("small"));
-              return List.of(start(put(Spaces.ITEMS, "a").wantingOld()), startIndexedInsert("b"));
-            });
+        inOneGroup(() -> {
+          succeeding.add(startIndexedInsert("small"));
+          return List.of(start(put(Spaces.ITEMS, "a").wantingOld()), startIndexedInsert("b"));
+        });
 
     assertAllApplied("a small batch commits beside large ones");
     assertEquals(new CommitOutcome.Applied(Map.of(0, old)), await(outcomes.get(0)));
@@ -169,14 +168,13 @@ class CommitterTest {
     fixture.commit(put(Spaces.ITEMS, "a"), put(Spaces.ITEMS, "b"));
     Expectation unchanged = Expectation.unchanged(read("a"));
     var mismatch =
-        inOneGroup(
-            () -> {
-              succeeding.add(start(put("a", unchanged)));
-              succeeding.add(start(Change.delete(table, Spaces.ITEMS, key("b"), unchanged)));
-              succeeding.add(start(put("c", Expectation.absent())));
-              succeeding.add(start(put("d", Expectation.any())));
-              return start(put("e", unchanged));
-            });
+        inOneGroup(() -> {
+          succeeding.add(start(put("a", unchanged)));
+          succeeding.add(start(Change.delete(table, Spaces.ITEMS, key("b"), unchanged)));
+          succeeding.add(start(put("c", Expectation.absent())));
+          succeeding.add(start(put("d", Expectation.any())));
+          return start(put("e", unchanged));
+        });
     assertAllApplied("a mismatch does not affect its group");
     assertInstanceOf(CommitOutcome.Mismatch.class, await(mismatch));
     assertNull(read("b"));
@@ -187,13 +185,12 @@ class CommitterTest {
   @Test
   void evaluatesBatchesOfOneGroupInOrder() throws Exception {
     var second =
-        inOneGroup(
-            () -> {
-              succeeding.add(startIndexedInsert("a"));
-              var conflicting = start(put(Spaces.ITEMS, "b"), put("a", Expectation.absent()));
-              succeeding.add(startIndexedInsert("c"));
-              return conflicting;
-            });
+        inOneGroup(() -> {
+          succeeding.add(startIndexedInsert("a"));
+          var conflicting = start(put(Spaces.ITEMS, "b"), put("a", Expectation.absent()));
+          succeeding.add(startIndexedInsert("c"));
+          return conflicting;
+        });
     assertAllApplied("a mismatch does not affect its group");
     assertEquals(
         new CommitOutcome.Mismatch(Map.of(1, new CommitOutcome.Current(read("a")))),
@@ -206,11 +203,10 @@ class CommitterTest {
   @Test
   void errorAndRowLockAffectOnlyTheirOwnBatches() throws Exception {
     var invalid =
-        inOneGroup(
-            () -> {
-              succeeding.add(startIndexedInsert("a"));
-              return start(put(Spaces.FIRST_INDEX + 1, "no such index"));
-            });
+        inOneGroup(() -> {
+          succeeding.add(startIndexedInsert("a"));
+          return start(put(Spaces.FIRST_INDEX + 1, "no such index"));
+        });
     assertAllApplied("[DDB-11/group-error] an error does not affect its group");
     assertInstanceOf(
         InternalException.class,
@@ -218,11 +214,10 @@ class CommitterTest {
 
     try (Connection other = fixture.blockKey(key("b"))) {
       var blocked =
-          inOneGroup(
-              () -> {
-                succeeding.add(startIndexedInsert("c"));
-                return startIndexedInsert("b");
-              });
+          inOneGroup(() -> {
+            succeeding.add(startIndexedInsert("c"));
+            return startIndexedInsert("b");
+          });
       assertAllApplied("[DDB-11/group-row] a locked row does not block its group");
       assertFalse(blocked.isDone());
       other.rollback();
@@ -239,13 +234,12 @@ class CommitterTest {
       var first = start(Deadline.after(Duration.ofSeconds(2)), put(Spaces.ITEMS, "locked"));
       assertFalse(await(first) instanceof CommitOutcome.Applied);
       var blocked =
-          inOneGroup(
-              () -> {
-                succeeding.add(startIndexedInsert("a"));
-                var second = startIndexedInsert("locked");
-                succeeding.add(startIndexedInsert("b"));
-                return second;
-              });
+          inOneGroup(() -> {
+            succeeding.add(startIndexedInsert("a"));
+            var second = startIndexedInsert("locked");
+            succeeding.add(startIndexedInsert("b"));
+            return second;
+          });
       assertAllApplied("other rows remain writable");
       assertOneTransactionWroteAllItems();
       other.rollback();
@@ -271,12 +265,11 @@ class CommitterTest {
       statement.execute("LOCK TABLE " + Relation.items(table));
       var scans =
           IntStream.range(0, MANY)
-              .mapToObj(
-                  i ->
-                      fixture
-                          .storage()
-                          .range(scan, Deadline.after(Duration.ofMinutes(1)))
-                          .toCompletableFuture())
+              .mapToObj(i ->
+                  fixture
+                      .storage()
+                      .range(scan, Deadline.after(Duration.ofMinutes(1)))
+                      .toCompletableFuture())
               .toList();
       fixture.awaitWaiting("relation", 7, scans.get(0), "scans hold their connections");
       assertNull(fixture.read(neighbor, key("a")));
@@ -418,14 +411,13 @@ class CommitterTest {
     await(fixture.storage().commit(written, TestTable.defaultDeadline()).toCompletableFuture());
     Change[] pass =
         records.stream()
-            .map(
-                record ->
-                    Change.delete(
-                            table,
-                            Spaces.PENDING,
-                            record.key(),
-                            Expectation.writtenBy(written.writeId()))
-                        .ownedBy(key("head")))
+            .map(record ->
+                Change.delete(
+                        table,
+                        Spaces.PENDING,
+                        record.key(),
+                        Expectation.writtenBy(written.writeId()))
+                    .ownedBy(key("head")))
             .toArray(Change[]::new);
     try (Connection writer = fixture.begin()) {
       queryLong(

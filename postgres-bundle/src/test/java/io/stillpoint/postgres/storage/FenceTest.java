@@ -41,16 +41,15 @@ class FenceTest {
   }
 
   private CompletableFuture<StoredTable> alter() {
-    return CompletableFuture.supplyAsync(
-        () ->
-            fixture
-                .storage()
-                .alter(
-                    fixture.table.id(),
-                    fixture.table.revision(),
-                    Bytes.utf8("v2"),
-                    fixture.table.spaces(),
-                    TestTable.defaultDeadline()));
+    return CompletableFuture.supplyAsync(() ->
+        fixture
+            .storage()
+            .alter(
+                fixture.table.id(),
+                fixture.table.revision(),
+                Bytes.utf8("v2"),
+                fixture.table.spaces(),
+                TestTable.defaultDeadline()));
   }
 
   private static <T> T await(CompletableFuture<T> call) throws Exception {
@@ -90,15 +89,14 @@ class FenceTest {
           .createStatement()
           .execute("LOCK TABLE " + Relation.of(fixture.table.id(), Spaces.FIRST_INDEX).name());
       CompletableFuture<CommitOutcome> put =
-          CompletableFuture.supplyAsync(
-              () ->
-                  fixture.commit(
-                      Change.put(
-                          fixture.table.id(),
-                          Spaces.FIRST_INDEX,
-                          key,
-                          Expectation.any(),
-                          Bytes.utf8("entry"))));
+          CompletableFuture.supplyAsync(() ->
+              fixture.commit(
+                  Change.put(
+                      fixture.table.id(),
+                      Spaces.FIRST_INDEX,
+                      key,
+                      Expectation.any(),
+                      Bytes.utf8("entry"))));
       fixture.awaitWaitingAlone(put);
       CompletableFuture<StoredTable> altered = alter();
       fixture.awaitWaiting("relation", 2, altered, ALTER_WAITS);

@@ -56,10 +56,9 @@ class GroupedReadsTest {
   }
 
   private <T> void expect(T expected, CompletionStage<T> read) {
-    checks.add(
-        () ->
-            assertEquals(
-                expected, Stages.await(read), "[DDB-3/grouped] each read gets its own result"));
+    checks.add(() ->
+        assertEquals(
+            expected, Stages.await(read), "[DDB-3/grouped] each read gets its own result"));
   }
 
   private void startReads(int from, int to, int limit) {

@@ -112,10 +112,8 @@ class LocksTest {
     try (Connection other = fixture.blockKey(written)) {
       CompletableFuture<CommitOutcome> first = startBlockedBatch(put);
       CompletableFuture<CommitOutcome> second =
-          CompletableFuture.supplyAsync(
-              () ->
-                  fixture.commit(
-                      check(Expectation.absent()), fixture.put(TestTable.key("another"))));
+          CompletableFuture.supplyAsync(() ->
+              fixture.commit(check(Expectation.absent()), fixture.put(TestTable.key("another"))));
       fixture.awaitWaiting("advisory", 1, second, KEY_STAYS_LOCKED);
       other.rollback();
       assertInstanceOf(CommitOutcome.Applied.class, first.get(20, TimeUnit.SECONDS));

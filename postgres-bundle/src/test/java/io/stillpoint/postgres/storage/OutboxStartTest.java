@@ -98,7 +98,8 @@ class OutboxStartTest {
           CREATE FUNCTION pause() RETURNS trigger LANGUAGE plpgsql SET lock_timeout = 0
             AS 'BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NULL; END';
           CREATE CONSTRAINT TRIGGER pause AFTER INSERT ON %s INITIALLY DEFERRED
-            FOR EACH ROW WHEN (NEW.w <> '') EXECUTE FUNCTION pause()"""
+            FOR EACH ROW WHEN (NEW.w <> '') EXECUTE FUNCTION pause()\
+          """
               .formatted(outbox.name()));
       gate.commit();
       execute(gate, "SELECT pg_advisory_xact_lock(1)");

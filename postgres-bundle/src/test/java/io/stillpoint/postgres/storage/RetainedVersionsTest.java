@@ -113,7 +113,8 @@ class RetainedVersionsTest {
             FOR i IN 1..%3$d LOOP
               UPDATE %1$s SET %2$s = %2$s WHERE ctid = newest RETURNING ctid INTO newest;
             END LOOP;
-          END $$"""
+          END $$\
+          """
               .formatted(relation, column, 4 * INDEX_ENTRIES));
 
       lookup.run();

@@ -65,12 +65,11 @@ final class TestTable implements AutoCloseable {
   }
 
   static TestTable withConnections(int connections) {
-    return new TestTable(
-        address ->
-            RunningInstance.serving(
-                new Settings(
-                    "test", address, null, connections, connections, 1, Duration.ZERO, 64, null),
-                StepListener.NONE));
+    return new TestTable(address ->
+        RunningInstance.serving(
+            new Settings(
+                "test", address, null, connections, connections, 1, Duration.ZERO, 64, null),
+            StepListener.NONE));
   }
 
   static Deadline defaultDeadline() {

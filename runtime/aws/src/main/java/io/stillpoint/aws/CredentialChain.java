@@ -109,10 +109,9 @@ final class CredentialChain {
             .region(Region.of(region))
             .httpClient(http)
             .credentialsProvider(AnonymousCredentialsProvider.create())
-            .endpointProvider(
-                parameters ->
-                    StsEndpointProvider.defaultProvider()
-                        .resolveEndpoint(parameters.toBuilder().endpoint(endpoint).build()))
+            .endpointProvider(parameters ->
+                StsEndpointProvider.defaultProvider()
+                    .resolveEndpoint(parameters.toBuilder().endpoint(endpoint).build()))
             .build();
     return StsWebIdentityTokenFileCredentialsProvider.builder().stsClient(sts).build();
   }

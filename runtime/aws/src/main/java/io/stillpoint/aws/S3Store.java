@@ -74,10 +74,9 @@ record S3Store(S3Client client, String bucket, String root) implements BackupSto
                 .contents()
                 .stream()
                 .filter(object -> !object.key().endsWith("/"))
-                .map(
-                    object ->
-                        new StoredObject(
-                            limit.admit(object.key().substring(root.length())), object.size()))
+                .map(object ->
+                    new StoredObject(
+                        limit.admit(object.key().substring(root.length())), object.size()))
                 .toList());
   }
 

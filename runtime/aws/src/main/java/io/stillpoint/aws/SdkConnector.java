@@ -59,10 +59,9 @@ public final class SdkConnector implements S3Connector, AutoCloseable {
       builder.endpointOverride(address.endpoint()).forcePathStyle(true);
     } else {
       // Ignore AWS_ENDPOINT_URL, which in an operator's shell usually names Stillpoint itself.
-      builder.endpointProvider(
-          parameters ->
-              S3EndpointProvider.defaultProvider()
-                  .resolveEndpoint(parameters.toBuilder().endpoint(null).build()));
+      builder.endpointProvider(parameters ->
+          S3EndpointProvider.defaultProvider()
+              .resolveEndpoint(parameters.toBuilder().endpoint(null).build()));
     }
     return builder;
   }

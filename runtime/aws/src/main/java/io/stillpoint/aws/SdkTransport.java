@@ -46,14 +46,13 @@ public final class SdkTransport implements DynamoDbTransport, AutoCloseable {
             .build();
     SdkHttpRequest signed =
         signer
-            .sign(
-                signing ->
-                    signing
-                        .identity(credentials)
-                        .request(request)
-                        .payload(payload)
-                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "dynamodb")
-                        .putProperty(AwsV4HttpSigner.REGION_NAME, address.region()))
+            .sign(signing ->
+                signing
+                    .identity(credentials)
+                    .request(request)
+                    .payload(payload)
+                    .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "dynamodb")
+                    .putProperty(AwsV4HttpSigner.REGION_NAME, address.region()))
             .request();
     try {
       return read(

@@ -162,10 +162,9 @@ public final class BackupCatalog {
   }
 
   private List<BackupQueue.Entry> changingJobs(String prefix) {
-    return jobs.unfinished(
-        job ->
-            (job.kind() == BackupJob.Kind.BACKUP || job.kind() == BackupJob.Kind.DELETE)
-                && Objects.requireNonNullElse(job.folder(), "").startsWith(prefix));
+    return jobs.unfinished(job ->
+        (job.kind() == BackupJob.Kind.BACKUP || job.kind() == BackupJob.Kind.DELETE)
+            && Objects.requireNonNullElse(job.folder(), "").startsWith(prefix));
   }
 
   /** Describes the backup that a job is writing. */

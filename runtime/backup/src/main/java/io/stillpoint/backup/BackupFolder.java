@@ -58,26 +58,22 @@ final class BackupFolder {
   /** Returns the manifest if any attempt has committed. */
   Optional<Manifest> findCommitted() {
     return findComplete()
-        .or(
-            () ->
-                findPublication()
-                    .map(
-                        publication -> {
-                          String staged =
-                              metadata
-                                  .call(
-                                      (store, deadline) ->
-                                          store.publications().parts(publication.id(), deadline))
-                                  .get(0)
-                                  .utf8();
-                          return Manifest.read(context.store(job), staged)
-                              .orElseThrow(
-                                  () ->
-                                      new BackupException(
-                                          "The file "
-                                              + staged
-                                              + " is missing. All servers must share one store."));
-                        }));
+        .or(() ->
+            findPublication()
+                .map(publication -> {
+                  String staged =
+                      metadata
+                          .call((store, deadline) ->
+                              store.publications().parts(publication.id(), deadline))
+                          .get(0)
+                          .utf8();
+                  return Manifest.read(context.store(job), staged)
+                      .orElseThrow(() ->
+                          new BackupException(
+                              "The file "
+                                  + staged
+                                  + " is missing. All servers must share one store."));
+                }));
   }
 
   /** Commits an attempt, provided that its token is still valid. */
@@ -138,9 +134,8 @@ final class BackupFolder {
 
   void deletePublication() {
     findPublication()
-        .ifPresent(
-            publication ->
-                metadata.call(
-                    (store, deadline) -> store.publications().delete(publication.id(), deadline)));
+        .ifPresent(publication ->
+            metadata.call(
+                (store, deadline) -> store.publications().delete(publication.id(), deadline)));
   }
 }

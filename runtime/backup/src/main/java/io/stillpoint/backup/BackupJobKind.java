@@ -125,10 +125,9 @@ record BackupJobKind(
     return report
         .outcome()
         .filter(end -> state == Phase.MERGING && end.time().isAfter(report.startedAt()))
-        .map(
-            end ->
-                new Progress(
-                    report.progress().done(), 0, Duration.between(report.startedAt(), end.time())))
+        .map(end ->
+            new Progress(
+                report.progress().done(), 0, Duration.between(report.startedAt(), end.time())))
         .orElse(report.progress());
   }
 

@@ -157,12 +157,11 @@ record BackupScheduler(BackupContext context, BackupService service) {
         .filter(LocatedTable::serves)
         .filter(located -> !located.definition().isIncompleteCopy())
         .filter(located -> !archive || ChangeLogSettings.of(located.definition()).hasRecovery())
-        .ifPresent(
-            located ->
-                service.start(
-                    BackupJob.create(kind, located.definition(), due, suffix)
-                        .with(Parameter.ARCHIVE, archive ? "true" : null)
-                        .with(Parameter.SCHEDULE, schedule.name())
-                        .with(Parameter.NAME, "scheduled-" + schedule.name())));
+        .ifPresent(located ->
+            service.start(
+                BackupJob.create(kind, located.definition(), due, suffix)
+                    .with(Parameter.ARCHIVE, archive ? "true" : null)
+                    .with(Parameter.SCHEDULE, schedule.name())
+                    .with(Parameter.NAME, "scheduled-" + schedule.name())));
   }
 }

@@ -276,10 +276,8 @@ public final class BackupService implements AutoCloseable {
         context
             .host()
             .find(ref, call)
-            .orElseThrow(
-                () ->
-                    new ServiceException(
-                        ErrorType.TABLE_NOT_FOUND, "Table not found: " + ref.name()));
+            .orElseThrow(() ->
+                new ServiceException(ErrorType.TABLE_NOT_FOUND, "Table not found: " + ref.name()));
     if (table.status() == TableStatus.CREATING || table.status() == TableStatus.DELETING) {
       throw new ServiceException(
           ErrorType.TABLE_IN_USE,
@@ -424,10 +422,9 @@ public final class BackupService implements AutoCloseable {
   boolean isInUse(BackupInfo backup) {
     // A client sees its restored table ACTIVE just before the job is recorded as complete.
     return jobs().active(job -> backup.folder().equals(job.folder())).stream()
-        .anyMatch(
-            job ->
-                job.kind() != Kind.RESTORE
-                    || context.locate(job.table()).filter(LocatedTable::serves).isEmpty());
+        .anyMatch(job ->
+            job.kind() != Kind.RESTORE
+                || context.locate(job.table()).filter(LocatedTable::serves).isEmpty());
   }
 
   /** Opens the items of a backup. The caller prepares and closes the source. */
@@ -453,12 +450,11 @@ public final class BackupService implements AutoCloseable {
         .host()
         .changeLogs()
         .findSealed(ref, call)
-        .map(
-            table -> {
-              ChangeLogSettings log = ChangeLogSettings.of(table.definition()).withoutRecovery();
-              TableDefinition next = table.definition().with(ChangeLogSettings.SETTING, log);
-              return context.host().alter(table, next, call.deadline()).definition();
-            });
+        .map(table -> {
+          ChangeLogSettings log = ChangeLogSettings.of(table.definition()).withoutRecovery();
+          TableDefinition next = table.definition().with(ChangeLogSettings.SETTING, log);
+          return context.host().alter(table, next, call.deadline()).definition();
+        });
   }
 
   /** Queues a job that needs no preparation, such as a VERIFY job. */

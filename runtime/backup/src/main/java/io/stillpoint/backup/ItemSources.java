@@ -72,10 +72,8 @@ final class ItemSources {
     Optional<RecoveryWindow> window =
         known
             .ofTable(id, time)
-            .or(
-                () ->
-                    last.filter(
-                        found -> !passed && found.table().status() == TableStatus.DELETING));
+            .or(() ->
+                last.filter(found -> !passed && found.table().status() == TableStatus.DELETING));
     if (window.isEmpty() && (passed || !growing)) {
       throw new BackupException(
           "The archive of table '" + job.table().name() + "' has ended before " + time + ".");

@@ -22,15 +22,14 @@ import org.jspecify.annotations.Nullable;
 record LoadCheckpoint(
     Phase phase, int verifiedParts, @Nullable String fingerprint, Checkpoint position) {
   private static final FieldType<Checkpoint> POSITION =
-      objectOf(
-          fields ->
-              new Checkpoint(
-                  fields.required("parts", INT, Checkpoint::parts),
-                  fields.required("offset", LONG, Checkpoint::offset),
-                  fields.required("items", LONG, Checkpoint::items),
-                  fields.required("bytes", LONG, Checkpoint::bytes),
-                  fields.required("errors", LONG, Checkpoint::errors),
-                  fields.optional("firstError", TEXT, Checkpoint::firstError)));
+      objectOf(fields ->
+          new Checkpoint(
+              fields.required("parts", INT, Checkpoint::parts),
+              fields.required("offset", LONG, Checkpoint::offset),
+              fields.required("items", LONG, Checkpoint::items),
+              fields.required("bytes", LONG, Checkpoint::bytes),
+              fields.required("errors", LONG, Checkpoint::errors),
+              fields.optional("firstError", TEXT, Checkpoint::firstError)));
 
   static final RecordCodec<LoadCheckpoint> CODEC =
       RecordCodec.json(

@@ -274,12 +274,11 @@ final class LoadHandler extends BackupJobHandler {
     job()
         .table()
         .setting(RestoreSummary.ORIGIN)
-        .ifPresent(
-            lost ->
-                context
-                    .host()
-                    .metadata()
-                    .add(MetadataCollection.RECOVERED_TABLES, lost.toString(), Bytes.EMPTY));
+        .ifPresent(lost ->
+            context
+                .host()
+                .metadata()
+                .add(MetadataCollection.RECOVERED_TABLES, lost.toString(), Bytes.EMPTY));
   }
 
   /**

@@ -42,9 +42,8 @@ public record Verifications(FeatureHost host) {
         .get(COLLECTION, key)
         .ifPresentOrElse(
             row ->
-                metadata.call(
-                    (store, deadline) ->
-                        Rows.of(store).update(COLLECTION, key, row.revision(), value, deadline)),
+                metadata.call((store, deadline) ->
+                    Rows.of(store).update(COLLECTION, key, row.revision(), value, deadline)),
             () -> metadata.add(COLLECTION, key, value));
   }
 

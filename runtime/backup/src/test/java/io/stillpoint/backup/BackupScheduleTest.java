@@ -95,13 +95,12 @@ class BackupScheduleTest extends BackupFixture {
             "overlaps",
             Map.of("store", "s3://one", "store.secretKey", "hunter2"),
             "must be a reference")
-        .forEach(
-            (settings, message) ->
-                assertContains(
-                    message,
-                    assertThrows(
-                            BackupException.class,
-                            () -> BackupStores.of(folder, settings, null).store())
-                        .getMessage()));
+        .forEach((settings, message) ->
+            assertContains(
+                message,
+                assertThrows(
+                        BackupException.class,
+                        () -> BackupStores.of(folder, settings, null).store())
+                    .getMessage()));
   }
 }

@@ -136,11 +136,10 @@ final class BackupServer implements AutoCloseable {
             new DeletionSigner(signatures),
             // A checkpoint follows every batch.
             Duration.ZERO,
-            StepListeners.of(
-                step -> {
-                  steps.add(step);
-                  onStep.accept(step);
-                }));
+            StepListeners.of(step -> {
+              steps.add(step);
+              onStep.accept(step);
+            }));
     service = BackupService.of(context, engine.jobs, lease);
     BackupOperations operations = new BackupOperations(service, engine.operations);
     backups = new BackupAdmin(service, operations, engine.operations);
@@ -253,12 +252,11 @@ final class BackupServer implements AutoCloseable {
         backend.snapshots().openTableSnapshot(ACCOUNT, table, TestEngine.deadline())) {
       Stream.generate(snapshot.items()::next)
           .takeWhile(Objects::nonNull)
-          .map(
-              entry ->
-                  EntryChecksum.remove(
-                      new ReadKey(snapshot.table().id(), Spaces.ITEMS, entry.key()),
-                      entry.writeId(),
-                      entry.value()))
+          .map(entry ->
+              EntryChecksum.remove(
+                  new ReadKey(snapshot.table().id(), Spaces.ITEMS, entry.key()),
+                  entry.writeId(),
+                  entry.value()))
           .forEach(value -> contents.add(Digests.sha256(value)));
     }
     return contents;

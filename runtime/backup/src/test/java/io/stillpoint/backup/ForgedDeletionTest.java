@@ -196,11 +196,10 @@ class ForgedDeletionTest extends BackupFixture {
   private String plant(BackupJob job) {
     String id = server.service.newJob(job.kind(), job.table()).id();
     Bytes payload = server.service.withLocation(job).encode();
-    metadata.call(
-        (store, deadline) ->
-            store
-                .jobs()
-                .add(BackupQueue.queueId(id), BackupQueue.NAME, payload, Duration.ZERO, deadline));
+    metadata.call((store, deadline) ->
+        store
+            .jobs()
+            .add(BackupQueue.queueId(id), BackupQueue.NAME, payload, Duration.ZERO, deadline));
     // Any request wakes the runner.
     server.service.start(server.service.newJob(Kind.VERIFY, backup.table()));
     server.awaitIdle();

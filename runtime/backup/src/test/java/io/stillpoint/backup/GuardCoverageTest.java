@@ -97,12 +97,10 @@ class GuardCoverageTest extends BackupFixture {
 
   private static boolean isIn(Class<?> type, String method) {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames.anyMatch(
-                    frame ->
-                        frame.getClassName().equals(type.getName())
-                            && frame.getMethodName().equals(method)));
+        .walk(frames ->
+            frames.anyMatch(frame ->
+                frame.getClassName().equals(type.getName())
+                    && frame.getMethodName().equals(method)));
   }
 
   private static String members(ApiOperation operation) {

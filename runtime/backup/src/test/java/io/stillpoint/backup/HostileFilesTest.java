@@ -240,19 +240,18 @@ class HostileFilesTest {
     public static void main(String... args) throws IOException {
       Path folder = Path.of(args[0]);
       BackupServer server = new BackupServer(folder, TestBackend.inMemory());
-      SmallHeap.serve(
-          command -> {
-            String[] words = command.split(" ");
-            DirectoryStore store = new DirectoryStore(folder.resolve("store"));
-            return switch (words[0]) {
-              case "manifest" -> Manifest.read(store, "huge/" + Manifest.FILE).toString();
-              case "archive" -> {
-                Bytes content = new DirectoryStore(folder).get("archive.gz").orElseThrow();
-                yield "read " + TestArchives.readForged(store, content, Integer.parseInt(words[1]));
-              }
-              default -> importAtOnce(server, Integer.parseInt(words[1]), words[2], words[3]);
-            };
-          });
+      SmallHeap.serve(command -> {
+        String[] words = command.split(" ");
+        DirectoryStore store = new DirectoryStore(folder.resolve("store"));
+        return switch (words[0]) {
+          case "manifest" -> Manifest.read(store, "huge/" + Manifest.FILE).toString();
+          case "archive" -> {
+            Bytes content = new DirectoryStore(folder).get("archive.gz").orElseThrow();
+            yield "read " + TestArchives.readForged(store, content, Integer.parseInt(words[1]));
+          }
+          default -> importAtOnce(server, Integer.parseInt(words[1]), words[2], words[3]);
+        };
+      });
     }
 
     /** Returns the refusal of the first request, or else the description of its import. */
@@ -262,15 +261,12 @@ class HostileFilesTest {
           "{'S3BucketSource':{'S3Bucket':'files','S3KeyPrefix':'%s'},'InputFormat':'%s','TableCreationParameters':{'TableName':'%s',%s}}";
       ExecutorService clients = Executors.newFixedThreadPool(times);
       List<String> responses =
-          Stream.generate(
-                  () ->
-                      request.formatted(
-                          prefix, format, TABLE + UUID.randomUUID(), BackupServer.SCHEMA))
+          Stream.generate(() ->
+                  request.formatted(prefix, format, TABLE + UUID.randomUUID(), BackupServer.SCHEMA))
               .limit(times)
-              .map(
-                  body ->
-                      CompletableFuture.supplyAsync(
-                          () -> server.client.ok("ImportTable", body), clients))
+              .map(body ->
+                  CompletableFuture.supplyAsync(
+                      () -> server.client.ok("ImportTable", body), clients))
               .toList()
               .stream()
               .map(response -> response.exceptionally(Throwable::toString).join())

@@ -225,12 +225,11 @@ class IdleTableTest extends DeploymentsFixture {
   @Test
   @Tag("NET-6")
   void runsEachTaskOnceForLoneWrite() {
-    assertRunsEachTaskOnce(
-        () -> {
-          int before = noticeCommits.get();
-          server.put(TABLE, 3, "at " + server.service.now());
-          await("the notice has opened and closed", () -> noticeCommits.get() >= before + 2);
-        });
+    assertRunsEachTaskOnce(() -> {
+      int before = noticeCommits.get();
+      server.put(TABLE, 3, "at " + server.service.now());
+      await("the notice has opened and closed", () -> noticeCommits.get() >= before + 2);
+    });
   }
 
   @Test
@@ -243,15 +242,14 @@ class IdleTableTest extends DeploymentsFixture {
             .describe(SystemTables.STAMPS.id(), TestEngine.deadline())
             .orElseThrow()
             .at();
-    assertRunsEachTaskOnce(
-        () ->
-            putOnOtherServer(
-                clock,
-                Map.of("k", AttributeValue.n(server.service.now().getEpochSecond())),
-                notices -> {
-                  clock.advance(Duration.ofSeconds(14));
-                  notices.closeQuiet("local", stamps, backend.storage(), TestEngine.deadline());
-                }));
+    assertRunsEachTaskOnce(() ->
+        putOnOtherServer(
+            clock,
+            Map.of("k", AttributeValue.n(server.service.now().getEpochSecond())),
+            notices -> {
+              clock.advance(Duration.ofSeconds(14));
+              notices.closeQuiet("local", stamps, backend.storage(), TestEngine.deadline());
+            }));
   }
 
   /** A server has archived its lone write and died, and a rollback has taken write and notice. */

@@ -281,13 +281,11 @@ class ImportExportTest extends BackupFixture {
             "{'TimeToLive':{},'Table':" + schema + "}}",
             "encryptedAtRest",
             schema + ",'SSEDescription':{'SSEType':'KMS','KMSMasterKeyArn':'arn:key'}}")
-        .forEach(
-            (name, definition) ->
-                assertContains(
-                    name,
-                    assertThrows(
-                            AdminException.class, () -> importInShell("Other", file, definition))
-                        .getMessage()));
+        .forEach((name, definition) ->
+            assertContains(
+                name,
+                assertThrows(AdminException.class, () -> importInShell("Other", file, definition))
+                    .getMessage()));
   }
 
   @Test
@@ -503,14 +501,13 @@ class ImportExportTest extends BackupFixture {
 
     Caller stranger = new Caller("111111111111", "localhost");
     Client other =
-        new Client(
-            (request, reply) ->
-                server
-                    .client
-                    .handler()
-                    .handle(
-                        new Request(stranger, request.operation(), request.body(), request.id()),
-                        reply));
+        new Client((request, reply) ->
+            server
+                .client
+                .handler()
+                .handle(
+                    new Request(stranger, request.operation(), request.body(), request.id()),
+                    reply));
     assertContains("not configured", other.fails("ImportTable", request("Copy", "out", JSON)));
     assertEquals("{'BackupSummaries':[]}", other.ok("ListBackups", "{}"));
     assertEquals("{'ExportSummaries':[]}", other.ok("ListExports", "{}"));

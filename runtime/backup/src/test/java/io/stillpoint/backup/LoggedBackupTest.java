@@ -128,16 +128,15 @@ class LoggedBackupTest extends BackupFixture {
   void keepsLogBeyondItsRetention() throws IOException {
     server.createTable(TABLE, ITEMS, 1);
     refuseSnapshots();
-    afterFirstPage(
-        () -> {
-          changeBothEnds();
-          ChangeLogs logs = server.engine.host.changeLogs();
-          TableDefinition table = TableDocument.decode(server.stored(TABLE).document());
-          Sequencer later = new Sequencer(() -> Instant.now().plus(Duration.ofDays(2)));
-          do {
-            logs.withLog(table, log -> later.catchUp(log, TestEngine.deadline()));
-          } while (logs.withLog(table, later::trim));
-        });
+    afterFirstPage(() -> {
+      changeBothEnds();
+      ChangeLogs logs = server.engine.host.changeLogs();
+      TableDefinition table = TableDocument.decode(server.stored(TABLE).document());
+      Sequencer later = new Sequencer(() -> Instant.now().plus(Duration.ofDays(2)));
+      do {
+        logs.withLog(table, log -> later.catchUp(log, TestEngine.deadline()));
+      } while (logs.withLog(table, later::trim));
+    });
     String id = server.backUp();
     TableDefinition table = TableDocument.decode(server.stored(TABLE).document());
     assertEquals(
@@ -151,17 +150,16 @@ class LoggedBackupTest extends BackupFixture {
   void beginsAnewIfPinWasLost() throws IOException {
     server.createTable(TABLE, ITEMS, 1);
     refuseSnapshots();
-    afterFirstPage(
-        () -> {
-          server
-              .engine
-              .host
-              .changeLogs()
-              .updateSettings(
-                  TableDocument.decode(server.stored(TABLE).document()),
-                  settings -> settings.withPins(Map.of()));
-          changeBothEnds();
-        });
+    afterFirstPage(() -> {
+      server
+          .engine
+          .host
+          .changeLogs()
+          .updateSettings(
+              TableDocument.decode(server.stored(TABLE).document()),
+              settings -> settings.withPins(Map.of()));
+      changeBothEnds();
+    });
     assertHasCurrentItems(server.backUp());
   }
 

@@ -179,11 +179,10 @@ class LongCopyTest extends BackupFixture {
   @Test
   void exportFailsIfItsSnapshotIsTooOldAndItsTableDeleted() {
     Predicate<ExportSummary> interference =
-        atFirstReport(
-            () -> {
-              deleteTable();
-              server.engine.clock.advance(BEYOND_LIMIT);
-            });
+        atFirstReport(() -> {
+          deleteTable();
+          server.engine.clock.advance(BEYOND_LIMIT);
+        });
     assertContains(
         "was deleted",
         assertThrows(AdminException.class, () -> export(SLOW, interference)).getMessage());

@@ -105,9 +105,8 @@ class OneCutTest extends DeploymentsFixture {
   private void assertTotals(String expected, String suffix) {
     String totals =
         TABLES.stream()
-            .map(
-                table ->
-                    "{'TableName':'%s','ProjectionExpression':'amount'}".formatted(table + suffix))
+            .map(table ->
+                "{'TableName':'%s','ProjectionExpression':'amount'}".formatted(table + suffix))
             .flatMap(scan -> BackupFixture.values("N", server.client.ok("Scan", scan)).stream())
             .collect(Collectors.joining(" "));
     assertEquals(expected, totals, "[BKP-15/totals]");

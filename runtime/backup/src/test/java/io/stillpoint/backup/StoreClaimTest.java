@@ -104,10 +104,8 @@ class StoreClaimTest extends DeploymentsFixture {
         "the restore waits for the store",
         () ->
             production.jobs.list().stream()
-                .anyMatch(
-                    job ->
-                        job.id().equals(id)
-                            && job.problem().orElse("").contains("is unavailable")));
+                .anyMatch(job ->
+                    job.id().equals(id) && job.problem().orElse("").contains("is unavailable")));
     Files.move(elsewhere, store);
     production.expect(id, "COMPLETED");
   }

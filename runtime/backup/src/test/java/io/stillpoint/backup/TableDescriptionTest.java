@@ -79,11 +79,10 @@ class TableDescriptionTest extends BackupFixture {
                 + BackupServer.SCHEMA.replace(
                     "'Projection'", "'WarmThroughput':{'ReadUnitsPerSecond':20000},'Projection'")
                 + "}}")
-        .forEach(
-            (operation, request) ->
-                assertContains(
-                    "WarmThroughput is not supported on Global Secondary Indexes via " + operation,
-                    server.client.fails(operation, request)));
+        .forEach((operation, request) ->
+            assertContains(
+                "WarmThroughput is not supported on Global Secondary Indexes via " + operation,
+                server.client.fails(operation, request)));
   }
 
   @Test

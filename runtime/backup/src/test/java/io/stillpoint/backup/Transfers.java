@@ -36,13 +36,12 @@ record Transfers(BackupServer server, String table, int accounts) {
     server.expect(server.backups.restore(id, "Copy", "local"), "COMPLETED");
     List<String> balances =
         IntStream.range(0, accounts)
-            .mapToObj(
-                key ->
-                    server.client.ok(
-                        "GetItem",
-                        "{'TableName':'Copy','Key':{'k':{'N':'"
-                            + key
-                            + "'}},'ProjectionExpression':'balance'}"))
+            .mapToObj(key ->
+                server.client.ok(
+                    "GetItem",
+                    "{'TableName':'Copy','Key':{'k':{'N':'"
+                        + key
+                        + "'}},'ProjectionExpression':'balance'}"))
             .flatMap(item -> BackupFixture.values("N", item).stream())
             .toList();
     assertFalse(balances.isEmpty());

@@ -49,10 +49,9 @@ class TruncatedSnapshotTest extends BackupFixture {
         ITEMS,
         () ->
             IntStream.range(ITEMS - 2, ITEMS)
-                .forEach(
-                    k ->
-                        server.client.ok(
-                            "DeleteItem", "{'TableName':'Music','Key':{'k':{'N':'" + k + "'}}}")));
+                .forEach(k ->
+                    server.client.ok(
+                        "DeleteItem", "{'TableName':'Music','Key':{'k':{'N':'" + k + "'}}}")));
     server.backUp();
   }
 

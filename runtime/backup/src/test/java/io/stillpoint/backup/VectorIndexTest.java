@@ -249,12 +249,9 @@ class VectorIndexTest extends VerifyFixture {
             "more than 50",
             "f = :g",
             "must be provided")
-        .forEach(
-            (condition, message) ->
-                assertRejected(
-                    message,
-                    "SearchVectors",
-                    search("euc", "1 2", IN_A.replace("g = :g", condition))));
+        .forEach((condition, message) ->
+            assertRejected(
+                message, "SearchVectors", search("euc", "1 2", IN_A.replace("g = :g", condition))));
     assertRejected(
         "Query operation not supported on this index type.",
         "Query",
@@ -491,13 +488,12 @@ class VectorIndexTest extends VerifyFixture {
             "Invalid comparator",
             "f IN (:g, f)",
             "IN")
-        .forEach(
-            (filter, message) ->
-                assertRejected(
-                    message,
-                    "SearchVectors",
-                    search("euc", "1 2", IN_A.replace("g = :g", "g = :g AND " + filter))
-                        .replace("Far", "Texts")));
+        .forEach((filter, message) ->
+            assertRejected(
+                message,
+                "SearchVectors",
+                search("euc", "1 2", IN_A.replace("g = :g", "g = :g AND " + filter))
+                    .replace("Far", "Texts")));
     String twenty = IntStream.range(0, 20).mapToObj("'a%d'"::formatted).toList().toString();
     assertRejected(
         "at most 19",

@@ -56,22 +56,22 @@ final class Banner {
    */
   static String forDevelopment(String console, String token) {
     return """
-        Browse and edit the items:
+    Browse and edit the items:
 
-          %s/#sign-in=%s
-        """
+      %s/#sign-in=%s
+    """
         .formatted(console, token);
   }
 
   /** Returns the warning for {@code --no-auth}. */
   static String withoutAuthentication(String address) {
     return """
-        ********************************************************************************
-        *  WARNING: AUTHENTICATION IS OFF (--no-auth)
-        *  Anyone who can reach %s can read, change and delete every table.
-        *  Use this server only for tests and development.
-        ********************************************************************************
-        """
+    ********************************************************************************
+    *  WARNING: AUTHENTICATION IS OFF (--no-auth)
+    *  Anyone who can reach %s can read, change and delete every table.
+    *  Use this server only for tests and development.
+    ********************************************************************************
+    """
         .formatted(address);
   }
 

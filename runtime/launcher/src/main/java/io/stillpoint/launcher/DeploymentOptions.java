@@ -63,17 +63,13 @@ record DeploymentOptions(Optional<HomeDatabase> database, Optional<SecretReferen
   /** Returns what the options add to the server's configuration. */
   List<Definition> definitions() {
     List<Definition> definitions = new ArrayList<>();
-    database.ifPresent(
-        home -> {
-          definitions.add(
-              Definition.ofInstance(
-                  Owner.option(DATABASE), home.pid(), home.name(), home.settings()));
-          definitions.add(serverSetting(DATABASE, ServerKeys.HOME.key(), home.name()));
-        });
-    masterKey.ifPresent(
-        key ->
-            definitions.add(
-                serverSetting(MASTER_KEY, ServerKeys.MASTER_KEY.key(), key.toString())));
+    database.ifPresent(home -> {
+      definitions.add(
+          Definition.ofInstance(Owner.option(DATABASE), home.pid(), home.name(), home.settings()));
+      definitions.add(serverSetting(DATABASE, ServerKeys.HOME.key(), home.name()));
+    });
+    masterKey.ifPresent(key ->
+        definitions.add(serverSetting(MASTER_KEY, ServerKeys.MASTER_KEY.key(), key.toString())));
     return definitions;
   }
 

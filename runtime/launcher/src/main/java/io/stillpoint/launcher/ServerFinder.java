@@ -55,9 +55,8 @@ final class ServerFinder {
 
   private static String list(List<DiscoveryEntry.Server> servers) {
     return servers.stream()
-        .map(
-            server ->
-                "\n  " + server.endpoint() + "  --data " + Banner.quoted(server.data().toString()))
+        .map(server ->
+            "\n  " + server.endpoint() + "  --data " + Banner.quoted(server.data().toString()))
         .collect(Collectors.joining());
   }
 }

@@ -72,71 +72,63 @@ final class CheckpointFormat {
       LONG.as("a duration", Duration::ofMillis, Duration::toMillis);
 
   private static final FieldType<Segment> SEGMENT =
-      objectOf(
-          fields ->
-              new Segment(
-                  fields.required("number", INT, Segment::number),
-                  fields.optional("after", TEXT, Segment::after)));
+      objectOf(fields ->
+          new Segment(
+              fields.required("number", INT, Segment::number),
+              fields.optional("after", TEXT, Segment::after)));
 
   private static final FieldType<ScanProgress> SCAN =
-      objectOf(
-          fields ->
-              new ScanProgress(
-                  fields.required("started", ISO_TIME, ScanProgress::started),
-                  fields.required("items", LONG, ScanProgress::items),
-                  fields.required("openSegments", listOf(SEGMENT), ScanProgress::openSegments)));
+      objectOf(fields ->
+          new ScanProgress(
+              fields.required("started", ISO_TIME, ScanProgress::started),
+              fields.required("items", LONG, ScanProgress::items),
+              fields.required("openSegments", listOf(SEGMENT), ScanProgress::openSegments)));
 
   /** A migration uses neither the bytes nor the errors of a position. */
   private static final FieldType<ExportProgress> EXPORT =
-      objectOf(
-          fields ->
-              new ExportProgress(
-                  fields.required("started", ISO_TIME, ExportProgress::started),
-                  new SourceCursor.Checkpoint(
-                      fields.required("parts", INT, export -> export.position().parts()),
-                      fields.required("offset", LONG, export -> export.position().offset()),
-                      fields.required("items", LONG, ExportProgress::items),
-                      0)));
+      objectOf(fields ->
+          new ExportProgress(
+              fields.required("started", ISO_TIME, ExportProgress::started),
+              new SourceCursor.Checkpoint(
+                  fields.required("parts", INT, export -> export.position().parts()),
+                  fields.required("offset", LONG, export -> export.position().offset()),
+                  fields.required("items", LONG, ExportProgress::items),
+                  0)));
 
   private static final FieldType<ComparisonProgress> COMPARISON =
-      objectOf(
-          fields ->
-              new ComparisonProgress(
-                  fields.required("scan", SCAN, ComparisonProgress::scan),
-                  fields.optional("extrasFrom", HEX_KEY, ComparisonProgress::extrasFrom),
-                  fields.required("differences", LONG, ComparisonProgress::differences)));
+      objectOf(fields ->
+          new ComparisonProgress(
+              fields.required("scan", SCAN, ComparisonProgress::scan),
+              fields.optional("extrasFrom", HEX_KEY, ComparisonProgress::extrasFrom),
+              fields.required("differences", LONG, ComparisonProgress::differences)));
 
   private static final FieldType<FinishRequest> REQUEST =
-      objectOf(
-          fields ->
-              new FinishRequest(
-                  fields.required("quietSeconds", LONG, FinishRequest::quietSeconds),
-                  fields.required("expires", ISO_TIME, FinishRequest::expires)));
+      objectOf(fields ->
+          new FinishRequest(
+              fields.required("quietSeconds", LONG, FinishRequest::quietSeconds),
+              fields.required("expires", ISO_TIME, FinishRequest::expires)));
 
   private static final FieldType<Listing> LISTING =
-      objectOf(
-          fields ->
-              new Listing(
-                  fields.required("tableId", TEXT, Listing::tableId),
-                  fields.required("items", LONG, Listing::items),
-                  fields.required("time", ISO_TIME, Listing::time)));
+      objectOf(fields ->
+          new Listing(
+              fields.required("tableId", TEXT, Listing::tableId),
+              fields.required("items", LONG, Listing::items),
+              fields.required("time", ISO_TIME, Listing::time)));
 
   private static final FieldType<StreamPosition> STREAM =
-      objectOf(
-          fields ->
-              new StreamPosition(
-                  fields.required("arn", TEXT, StreamPosition::arn),
-                  new ArrayList<>(
-                      fields.required(
-                          "shards", listOf(objectOf(Shard::layout)), StreamPosition::shards))));
+      objectOf(fields ->
+          new StreamPosition(
+              fields.required("arn", TEXT, StreamPosition::arn),
+              new ArrayList<>(
+                  fields.required(
+                      "shards", listOf(objectOf(Shard::layout)), StreamPosition::shards))));
 
   private static final FieldType<Pass> PASS =
-      objectOf(
-          fields ->
-              new Pass(
-                  fields.required("items", LONG, Pass::items),
-                  fields.required("differences", LONG, Pass::differences),
-                  fields.optional("millis", MILLIS, Pass::duration)));
+      objectOf(fields ->
+          new Pass(
+              fields.required("items", LONG, Pass::items),
+              fields.required("differences", LONG, Pass::differences),
+              fields.optional("millis", MILLIS, Pass::duration)));
 
   private static final Layout<Backlog> BACKLOG =
       fields ->

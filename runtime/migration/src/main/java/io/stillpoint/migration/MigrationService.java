@@ -106,11 +106,10 @@ public final class MigrationService implements Migrations, AutoCloseable {
     List<Ready> tables = planned.stream().map(Ready.class::cast).toList();
     List<SensitiveRecord> sources =
         tables.stream().map(table -> SourceRecord.of(table.copy())).toList();
-    run(
-        () -> {
-          context.signer().sign(sources);
-          return sources;
-        });
+    run(() -> {
+      context.signer().sign(sources);
+      return sources;
+    });
     List<String> created = new ArrayList<>();
     for (Ready table : tables) {
       try {
@@ -122,13 +121,12 @@ public final class MigrationService implements Migrations, AutoCloseable {
       }
     }
     Map<TableId, String> jobIds = new HashMap<>();
-    await(
-        () -> {
-          jobs.unfinished().forEach(job -> jobIds.put(Target.of(job).id(), job.id()));
-          return tables.stream()
-              .map(Ready::copy)
-              .allMatch(copy -> jobIds.containsKey(copy.id()) && serves(copy));
-        });
+    await(() -> {
+      jobs.unfinished().forEach(job -> jobIds.put(Target.of(job).id(), job.id()));
+      return tables.stream()
+          .map(Ready::copy)
+          .allMatch(copy -> jobIds.containsKey(copy.id()) && serves(copy));
+    });
     return tables.stream()
         .map(table -> table.plan().withJob(Optional.ofNullable(jobIds.get(table.copy().id()))))
         .toList();
@@ -156,17 +154,16 @@ public final class MigrationService implements Migrations, AutoCloseable {
 
   @Override
   public Summary find(String account, String table) {
-    return retry(
-        () -> {
-          LocatedTable copy = locate(account, table);
-          Optional<JobReport> report =
-              monitor.unfinished(MigrationJobs.QUEUE).stream()
-                  .filter(each -> Target.of(each.job()).id().equals(copy.stored().id()))
-                  .findAny();
-          return jobs.reporter
-              .summarize(copy, report)
-              .orElseThrow(() -> new AdminException("Table '" + table + "' has no migration."));
-        });
+    return retry(() -> {
+      LocatedTable copy = locate(account, table);
+      Optional<JobReport> report =
+          monitor.unfinished(MigrationJobs.QUEUE).stream()
+              .filter(each -> Target.of(each.job()).id().equals(copy.stored().id()))
+              .findAny();
+      return jobs.reporter
+          .summarize(copy, report)
+          .orElseThrow(() -> new AdminException("Table '" + table + "' has no migration."));
+    });
   }
 
   @Override
@@ -231,11 +228,10 @@ public final class MigrationService implements Migrations, AutoCloseable {
           flush.note().ifPresent(notes::add);
           checkpoint.recordFinish(notes, context.now());
         });
-    retry(
-        () -> {
-          LocatedTable copy = locateCopy(account, table);
-          return context.alter(copy, copy.definition().with(TableMigration.SETTING, null));
-        });
+    retry(() -> {
+      LocatedTable copy = locateCopy(account, table);
+      return context.alter(copy, copy.definition().with(TableMigration.SETTING, null));
+    });
   }
 
   @Override
@@ -253,12 +249,11 @@ public final class MigrationService implements Migrations, AutoCloseable {
    */
   private boolean deleteCopy(String account, String table) {
     LocatedTable deleted =
-        retry(
-            () -> {
-              LocatedTable copy = locateCopy(account, table);
-              context.host().delete(copy);
-              return copy;
-            });
+        retry(() -> {
+          LocatedTable copy = locateCopy(account, table);
+          context.host().delete(copy);
+          return copy;
+        });
 
     if (await(
         () -> context.host().registration(account, table, TableData.defaultDeadline()).isEmpty())) {
@@ -270,17 +265,16 @@ public final class MigrationService implements Migrations, AutoCloseable {
   }
 
   private void change(String account, String table, Consumer<Checkpoint> command) {
-    retry(
-        () -> {
-          TableData copy = context.host().data(locateCopy(account, table));
-          Entry stored = Checkpoint.read(copy);
-          Checkpoint checkpoint = Checkpoint.of(copy.copy().definition(), stored);
-          command.accept(checkpoint);
-          if (!checkpoint.replace(copy, stored)) {
-            throw new StaleRevisionException("The job has saved its progress", 0);
-          }
-          return checkpoint;
-        });
+    retry(() -> {
+      TableData copy = context.host().data(locateCopy(account, table));
+      Entry stored = Checkpoint.read(copy);
+      Checkpoint checkpoint = Checkpoint.of(copy.copy().definition(), stored);
+      command.accept(checkpoint);
+      if (!checkpoint.replace(copy, stored)) {
+        throw new StaleRevisionException("The job has saved its progress", 0);
+      }
+      return checkpoint;
+    });
   }
 
   /** Repeats a command that the job has overtaken. */

@@ -199,16 +199,15 @@ final class SourceComparison {
                   .add(new Derived(entry.key(), item.key())));
     }
     Set<EntryKey> owners = new HashSet<>();
-    bySpace.forEach(
-        (space, expected) ->
-            copy.lookUp(
-                space,
-                expected.stream().map(Derived::key).toList(),
-                (found, i) -> {
-                  if (found == null) {
-                    owners.add(expected.get(i).owner());
-                  }
-                }));
+    bySpace.forEach((space, expected) ->
+        copy.lookUp(
+            space,
+            expected.stream().map(Derived::key).toList(),
+            (found, i) -> {
+              if (found == null) {
+                owners.add(expected.get(i).owner());
+              }
+            }));
     return owners;
   }
 

@@ -79,11 +79,10 @@ final class StreamFollower {
     checkpoint.recordListing(new Listing(tableId, number(table, "ItemCount"), now), position);
     // Forget the closed shards that the source has trimmed, unless a child is still to come.
     List<Shard> childless = awaitingChildren().toList();
-    shards.removeIf(
-        shard ->
-            shard.status == Status.CLOSED
-                && !listed.containsKey(shard.id)
-                && !childless.contains(shard));
+    shards.removeIf(shard ->
+        shard.status == Status.CLOSED
+            && !listed.containsKey(shard.id)
+            && !childless.contains(shard));
     return position;
   }
 
@@ -112,9 +111,8 @@ final class StreamFollower {
   private static List<Shard> shardsSinceExport(
       Map<String, JsonFields> listed, Instant streamCreated, Instant exported) {
     List<Shard> shards = new ArrayList<>();
-    listed.forEach(
-        (id, shard) ->
-            shards.add(new Shard(id, parentOf(shard), Status.OPEN, streamCreated, exported)));
+    listed.forEach((id, shard) ->
+        shards.add(new Shard(id, parentOf(shard), Status.OPEN, streamCreated, exported)));
     return shards;
   }
 
@@ -124,12 +122,11 @@ final class StreamFollower {
     Set<String> parents =
         listed.values().stream().map(StreamFollower::parentOf).collect(Collectors.toSet());
     List<Shard> shards = new ArrayList<>();
-    listed.forEach(
-        (id, shard) -> {
-          // Not by EndingSequenceNumber, which some servers report for an open shard too.
-          Status status = parents.contains(id) ? Status.CLOSED : Status.UNANCHORED;
-          shards.add(new Shard(id, parentOf(shard), status, streamCreated, now));
-        });
+    listed.forEach((id, shard) -> {
+      // Not by EndingSequenceNumber, which some servers report for an open shard too.
+      Status status = parents.contains(id) ? Status.CLOSED : Status.UNANCHORED;
+      shards.add(new Shard(id, parentOf(shard), status, streamCreated, now));
+    });
     return shards;
   }
 
@@ -137,17 +134,16 @@ final class StreamFollower {
   private List<Shard> newShards(Map<String, JsonFields> listed, Instant lastListed) {
     Set<String> known = shards().stream().map(shard -> shard.id).collect(Collectors.toSet());
     List<Shard> added = new ArrayList<>();
-    listed.forEach(
-        (id, shard) -> {
-          if (known.contains(id)) {
-            return;
-          }
-          String parent = parentOf(shard);
-          if (!parent.isEmpty() && !known.contains(parent) && !listed.containsKey(parent)) {
-            throw SourceException.fatal(parent + " was trimmed before it was read.");
-          }
-          added.add(new Shard(id, parent, Status.OPEN, lastListed, lastListed));
-        });
+    listed.forEach((id, shard) -> {
+      if (known.contains(id)) {
+        return;
+      }
+      String parent = parentOf(shard);
+      if (!parent.isEmpty() && !known.contains(parent) && !listed.containsKey(parent)) {
+        throw SourceException.fatal(parent + " was trimmed before it was read.");
+      }
+      added.add(new Shard(id, parent, Status.OPEN, lastListed, lastListed));
+    });
     return added;
   }
 

@@ -136,15 +136,14 @@ final class FaultProxy implements DynamoDbTransport {
       streamArn = arn;
       realIterators.clear();
       real.children("Shards")
-          .forEach(
-              shard ->
-                  realIterators.put(
-                      shard.text("ShardId"),
-                      call(
-                              "GetShardIterator",
-                              "{'StreamArn':'%s','ShardId':'%s','ShardIteratorType':'TRIM_HORIZON'}"
-                                  .formatted(arn, shard.text("ShardId")))
-                          .text("ShardIterator")));
+          .forEach(shard ->
+              realIterators.put(
+                  shard.text("ShardId"),
+                  call(
+                          "GetShardIterator",
+                          "{'StreamArn':'%s','ShardId':'%s','ShardIteratorType':'TRIM_HORIZON'}"
+                              .formatted(arn, shard.text("ShardId")))
+                      .text("ShardIterator")));
     }
     String after = SourceTable.text(request, "ExclusiveStartShardId");
     int from = after.isEmpty() ? 0 : Integer.parseInt(after) + 1;
@@ -153,15 +152,14 @@ final class FaultProxy implements DynamoDbTransport {
             .limit(listedShards)
             .skip(from)
             .limit(2)
-            .map(
-                shard ->
-                    "{'ShardId':'%d',%s'SequenceNumberRange':{%s}}"
-                        .formatted(
-                            shard.number,
-                            shard.parent == null
-                                ? ""
-                                : "'ParentShardId':'" + shard.parent.number + "',",
-                            shard.closed ? "'EndingSequenceNumber':'9'" : ""))
+            .map(shard ->
+                "{'ShardId':'%d',%s'SequenceNumberRange':{%s}}"
+                    .formatted(
+                        shard.number,
+                        shard.parent == null
+                            ? ""
+                            : "'ParentShardId':'" + shard.parent.number + "',",
+                        shard.closed ? "'EndingSequenceNumber':'9'" : ""))
             .toList();
     return ok(
         "{'StreamDescription':{'StreamStatus':'%s','CreationRequestDateTime':%s,%s'Shards':%s}}"
@@ -215,30 +213,28 @@ final class FaultProxy implements DynamoDbTransport {
   /** Spreads the source's new records over the open shards. */
   private void pump() {
     List<FakeShard> open = shards.stream().filter(shard -> !shard.closed).toList();
-    realIterators.replaceAll(
-        (id, iterator) -> {
-          String next = iterator;
-          for (int read = 1; read > 0 && !next.isEmpty(); ) {
-            JsonFields page =
-                JsonFields.parse(
-                    Bytes.utf8(
-                        source.send("GetRecords", "{'ShardIterator':'" + next + "'}").text()));
-            List<JsonFields> records = SourceTable.list(page, "Records");
-            for (JsonFields record : records) {
-              FakeShard shard = open.get(random.nextInt(open.size()));
-              shard.records.add(
-                  "{'userIdentity':%s,'dynamodb':{'Keys':%s,'SequenceNumber':'%d','ApproximateCreationDateTime':%d}}"
-                      .formatted(
-                          text(SourceTable.child(record, "userIdentity")),
-                          text(record.child("dynamodb").child("Keys")),
-                          shard.records.size() + 1,
-                          clock.instant().getEpochSecond()));
-            }
-            read = records.size();
-            next = SourceTable.text(page, "NextShardIterator");
-          }
-          return next;
-        });
+    realIterators.replaceAll((id, iterator) -> {
+      String next = iterator;
+      for (int read = 1; read > 0 && !next.isEmpty(); ) {
+        JsonFields page =
+            JsonFields.parse(
+                Bytes.utf8(source.send("GetRecords", "{'ShardIterator':'" + next + "'}").text()));
+        List<JsonFields> records = SourceTable.list(page, "Records");
+        for (JsonFields record : records) {
+          FakeShard shard = open.get(random.nextInt(open.size()));
+          shard.records.add(
+              "{'userIdentity':%s,'dynamodb':{'Keys':%s,'SequenceNumber':'%d','ApproximateCreationDateTime':%d}}"
+                  .formatted(
+                      text(SourceTable.child(record, "userIdentity")),
+                      text(record.child("dynamodb").child("Keys")),
+                      shard.records.size() + 1,
+                      clock.instant().getEpochSecond()));
+        }
+        read = records.size();
+        next = SourceTable.text(page, "NextShardIterator");
+      }
+      return next;
+    });
   }
 
   private JsonFields call(String operation, String body) {

@@ -443,9 +443,8 @@ class MigrationTest {
             "{'ResourceArn':'" + arn + "','Tags':[{'Key':'a','Value':'b'}]}",
             "DeleteTable",
             TABLE)
-        .forEach(
-            (operation, body) ->
-                assertContains("migration:finish", target.client.fails(operation, body)));
+        .forEach((operation, body) ->
+            assertContains("migration:finish", target.client.fails(operation, body)));
     assertContains(
         "migration:finish",
         target.client.ok(
@@ -612,11 +611,10 @@ class MigrationTest {
     start(0);
     awaitState("FOLLOWING");
     AtomicInteger fences = new AtomicInteger();
-    afterLocating.set(
-        () -> {
-          alter(target.engine, UnaryOperator.identity());
-          fences.incrementAndGet();
-        });
+    afterLocating.set(() -> {
+      alter(target.engine, UnaryOperator.identity());
+      fences.incrementAndGet();
+    });
 
     Result health = new MigrationMonitor(target.migrations).execute();
 

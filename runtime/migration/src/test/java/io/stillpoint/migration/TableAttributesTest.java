@@ -128,21 +128,21 @@ class TableAttributesTest extends TablePathsFixture {
 
   private static String sample(String billingMode, String capacity) {
     return """
-        'BillingMode':'%s', %s, %s,
-        'AttributeDefinitions':[{'AttributeName':'k','AttributeType':'N'},
-          {'AttributeName':'r','AttributeType':'N'},{'AttributeName':'g','AttributeType':'S'}],
-        'KeySchema':[{'AttributeName':'k','KeyType':'HASH'},{'AttributeName':'r','KeyType':'RANGE'}],
-        'LocalSecondaryIndexes':[{'IndexName':'local','Projection':{'ProjectionType':'KEYS_ONLY'},
-          'KeySchema':[{'AttributeName':'k','KeyType':'HASH'},{'AttributeName':'g','KeyType':'RANGE'}]}],
-        'GlobalSecondaryIndexes':[{'IndexName':'global', %2$s, %3$s,
-          'KeySchema':[{'AttributeName':'g','KeyType':'HASH'}],
-          'Projection':{'ProjectionType':'INCLUDE','NonKeyAttributes':['v']}}],
-        'TableClass':'STANDARD_INFREQUENT_ACCESS',
-        'SSESpecification':{'Enabled':true,'SSEType':'KMS','KMSMasterKeyId':'sample'},
-        'StreamSpecification':{'StreamEnabled':true,'StreamViewType':'OLD_IMAGE'},
-        'Tags':[{'Key':'team','Value':'shop'}],
-        'DeletionProtectionEnabled':true
-        """
+    'BillingMode':'%s', %s, %s,
+    'AttributeDefinitions':[{'AttributeName':'k','AttributeType':'N'},
+      {'AttributeName':'r','AttributeType':'N'},{'AttributeName':'g','AttributeType':'S'}],
+    'KeySchema':[{'AttributeName':'k','KeyType':'HASH'},{'AttributeName':'r','KeyType':'RANGE'}],
+    'LocalSecondaryIndexes':[{'IndexName':'local','Projection':{'ProjectionType':'KEYS_ONLY'},
+      'KeySchema':[{'AttributeName':'k','KeyType':'HASH'},{'AttributeName':'g','KeyType':'RANGE'}]}],
+    'GlobalSecondaryIndexes':[{'IndexName':'global', %2$s, %3$s,
+      'KeySchema':[{'AttributeName':'g','KeyType':'HASH'}],
+      'Projection':{'ProjectionType':'INCLUDE','NonKeyAttributes':['v']}}],
+    'TableClass':'STANDARD_INFREQUENT_ACCESS',
+    'SSESpecification':{'Enabled':true,'SSEType':'KMS','KMSMasterKeyId':'sample'},
+    'StreamSpecification':{'StreamEnabled':true,'StreamViewType':'OLD_IMAGE'},
+    'Tags':[{'Key':'team','Value':'shop'}],
+    'DeletionProtectionEnabled':true
+    """
         .formatted(
             billingMode,
             capacity,
@@ -208,12 +208,11 @@ class TableAttributesTest extends TablePathsFixture {
     List<String> paths =
         Stream.of(EXPECTED.lines().findFirst().orElseThrow().split(" +")).skip(1).toList();
     List<String> rows = new ArrayList<>();
-    outcomes.forEach(
-        (name, byPath) ->
-            rows.add(
-                paths.stream()
-                    .map(path -> String.join("/", byPath.get(path)))
-                    .collect(Collectors.joining(" ", name + " ", ""))));
+    outcomes.forEach((name, byPath) ->
+        rows.add(
+            paths.stream()
+                .map(path -> String.join("/", byPath.get(path)))
+                .collect(Collectors.joining(" ", name + " ", ""))));
     List<String> expected = EXPECTED.lines().skip(1).map(row -> row.replaceAll(" +", " ")).toList();
     assertEquals(without(expected, rows), without(rows, expected), "These rows differ");
   }
@@ -226,22 +225,21 @@ class TableAttributesTest extends TablePathsFixture {
     Map<String, List<?>> loading = attributesOf(arrival.loading());
     Map<String, List<?>> loaded = attributesOf(arrival.loaded());
     attributesOf(source)
-        .forEach(
-            (name, value) -> {
-              if (value.equals(defaults.get(name))) {
-                return;
-              }
-              String outcome;
-              if (loaded.get(name).equals(value)) {
-                outcome = loading.get(name).equals(value) ? "kept" : "late";
-              } else {
-                outcome = loaded.get(name).equals(defaults.get(name)) ? "-" : "new";
-              }
-              outcomes
-                  .computeIfAbsent(name, key -> new HashMap<>())
-                  .computeIfAbsent(path, key -> new TreeSet<>())
-                  .add(outcome);
-            });
+        .forEach((name, value) -> {
+          if (value.equals(defaults.get(name))) {
+            return;
+          }
+          String outcome;
+          if (loaded.get(name).equals(value)) {
+            outcome = loading.get(name).equals(value) ? "kept" : "late";
+          } else {
+            outcome = loaded.get(name).equals(defaults.get(name)) ? "-" : "new";
+          }
+          outcomes
+              .computeIfAbsent(name, key -> new HashMap<>())
+              .computeIfAbsent(path, key -> new TreeSet<>())
+              .add(outcome);
+        });
   }
 
   /** Returns the values of each attribute. An attribute of indexes has one for each index. */

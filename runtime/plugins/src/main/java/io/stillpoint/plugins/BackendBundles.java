@@ -73,10 +73,9 @@ public final class BackendBundles {
   /** Finds a bundle by backend name or symbolic name. */
   public Optional<BackendBundle> find(String backend) {
     return all().stream()
-        .filter(
-            candidate ->
-                candidate.backend().equals(backend)
-                    || backend.equals(candidate.bundle().getSymbolicName()))
+        .filter(candidate ->
+            candidate.backend().equals(backend)
+                || backend.equals(candidate.bundle().getSymbolicName()))
         .findFirst();
   }
 
@@ -111,11 +110,10 @@ public final class BackendBundles {
         .map(Configuration::getProperties)
         .filter(properties -> instance.equals(properties.get(InstanceConfiguration.NAME)))
         .findFirst()
-        .map(
-            properties ->
-                Collections.list(properties.keys()).stream()
-                    .filter(key -> !ConfigurationProperties.ADDED_KEYS.contains(key))
-                    .collect(Collectors.toMap(key -> key, key -> properties.get(key).toString())));
+        .map(properties ->
+            Collections.list(properties.keys()).stream()
+                .filter(key -> !ConfigurationProperties.ADDED_KEYS.contains(key))
+                .collect(Collectors.toMap(key -> key, key -> properties.get(key).toString())));
   }
 
   /** Returns the instance configurations whose factory PID matches no installed backend. */
@@ -152,11 +150,10 @@ public final class BackendBundles {
         owner,
         owner
             .filter(each -> each.kind() == Owner.Kind.FILE)
-            .map(
-                file ->
-                    Path.of(context.getProperty("stillpoint.etc"))
-                        .resolveSibling(file.name())
-                        .toString())
+            .map(file ->
+                Path.of(context.getProperty("stillpoint.etc"))
+                    .resolveSibling(file.name())
+                    .toString())
             .orElse(""),
         Collections.list(properties.keys()).stream()
             .filter(key -> !ConfigurationProperties.ADDED_KEYS.contains(key))

@@ -70,9 +70,8 @@ final class ComponentDiagnostics {
     String cause =
         stackTrace
             .lines()
-            .reduce(
-                (outer, line) ->
-                    line.startsWith(CAUSED_BY) ? line.substring(CAUSED_BY.length()) : outer)
+            .reduce((outer, line) ->
+                line.startsWith(CAUSED_BY) ? line.substring(CAUSED_BY.length()) : outer)
             .orElse("unknown cause");
     String advice =
         cause.startsWith(ClassNotFoundException.class.getName())

@@ -55,16 +55,15 @@ record TriggerCatalog(FeatureHost host, DeploymentStore store, JobMonitor monito
   /** Defines a trigger, and in the same revision deletes those that it replaces. */
   void add(Trigger trigger, List<String> replaced) {
     store.requireServersCanFollow();
-    store.update(
-        record -> {
-          requireNoTwin(record, trigger);
-          if (!record.triggers().keySet().containsAll(replaced)) {
-            throw new AdminException("The trigger was deleted meanwhile; see trigger:list.");
-          }
-          return record
-              .withTrigger(trigger.id(), Trigger.CODEC.encode(trigger).utf8())
-              .without(replaced.stream().map(Withdrawal::ofTrigger).toList());
-        });
+    store.update(record -> {
+      requireNoTwin(record, trigger);
+      if (!record.triggers().keySet().containsAll(replaced)) {
+        throw new AdminException("The trigger was deleted meanwhile; see trigger:list.");
+      }
+      return record
+          .withTrigger(trigger.id(), Trigger.CODEC.encode(trigger).utf8())
+          .without(replaced.stream().map(Withdrawal::ofTrigger).toList());
+    });
     tryNow(() -> addJob(trigger.id()));
   }
 
@@ -122,22 +121,20 @@ record TriggerCatalog(FeatureHost host, DeploymentStore store, JobMonitor monito
   void addMissingJobs(Runnable onAdded) {
     Set<String> missing = new TreeSet<>(store.known().content().triggers().keySet());
     if (!missing.isEmpty()) {
-      tryNow(
-          () -> {
-            missing.removeAll(jobs().keySet());
-            for (String id : missing) {
-              addJob(id);
-              onAdded.run();
-            }
-          });
+      tryNow(() -> {
+        missing.removeAll(jobs().keySet());
+        for (String id : missing) {
+          addJob(id);
+          onAdded.run();
+        }
+      });
     }
   }
 
   private void addJob(String id) {
     host.metadata()
-        .call(
-            (metadata, deadline) ->
-                metadata.jobs().add(id, Trigger.KIND, Bytes.utf8(id), Duration.ZERO, deadline));
+        .call((metadata, deadline) ->
+            metadata.jobs().add(id, Trigger.KIND, Bytes.utf8(id), Duration.ZERO, deadline));
   }
 
   /** Returns the unfinished jobs by ID, oldest first. */

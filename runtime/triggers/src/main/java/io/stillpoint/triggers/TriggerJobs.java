@@ -55,14 +55,13 @@ record TriggerJobs(TriggerContext context, Consumer<String> wakeUp) implements J
         .find(report.job().id())
         .map(trigger -> catalog.statusOf(trigger, Optional.of(report)))
         .map(status -> describe(status.summarize(context.host().clock().instant())))
-        .orElseGet(
-            () ->
-                new JobDescription(
-                    Trigger.KIND,
-                    "Trigger",
-                    report.job().cancelled() || catalog.isDeleted(report.job().id())
-                        ? State.ENDED
-                        : State.RETRYING));
+        .orElseGet(() ->
+            new JobDescription(
+                Trigger.KIND,
+                "Trigger",
+                report.job().cancelled() || catalog.isDeleted(report.job().id())
+                    ? State.ENDED
+                    : State.RETRYING));
   }
 
   private static JobDescription describe(Summary trigger) {

@@ -31,13 +31,12 @@ public final class TriggerMonitor implements HealthCheck, MetricSource {
       String warnings =
           triggers.list().stream()
               .filter(trigger -> trigger.problem().isPresent())
-              .map(
-                  trigger ->
-                      "%s of table '%s': %s"
-                          .formatted(
-                              trigger.id(),
-                              trigger.definition().table(),
-                              trigger.problem().orElseThrow()))
+              .map(trigger ->
+                  "%s of table '%s': %s"
+                      .formatted(
+                          trigger.id(),
+                          trigger.definition().table(),
+                          trigger.problem().orElseThrow()))
               .collect(Collectors.joining(" "));
       return warnings.isEmpty()
           ? new Result(Result.Status.OK, "No trigger is held up")
@@ -50,19 +49,18 @@ public final class TriggerMonitor implements HealthCheck, MetricSource {
   @Override
   public List<Metric> metrics() {
     return triggers.list().stream()
-        .map(
-            trigger ->
-                new Metric(
-                    "trigger_lag_seconds",
-                    "Age of a trigger's oldest undelivered record, or the time for which no server has run it",
-                    Map.of(
-                        "trigger",
-                        trigger.id(),
-                        "account",
-                        trigger.definition().account(),
-                        "table",
-                        trigger.definition().table()),
-                    trigger.lag().toMillis() / 1e3))
+        .map(trigger ->
+            new Metric(
+                "trigger_lag_seconds",
+                "Age of a trigger's oldest undelivered record, or the time for which no server has run it",
+                Map.of(
+                    "trigger",
+                    trigger.id(),
+                    "account",
+                    trigger.definition().account(),
+                    "table",
+                    trigger.definition().table()),
+                trigger.lag().toMillis() / 1e3))
         .toList();
   }
 }

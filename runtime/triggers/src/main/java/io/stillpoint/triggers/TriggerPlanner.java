@@ -48,12 +48,11 @@ record TriggerPlanner(FeatureHost host) {
     StreamDefinition stream =
         ChangeLogSettings.of(table)
             .enabledStream()
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        "Table '"
-                            + table.name()
-                            + "' has no stream. Enable one with the StreamSpecification of UpdateTable."));
+            .orElseThrow(() ->
+                new AdminException(
+                    "Table '"
+                        + table.name()
+                        + "' has no stream. Enable one with the StreamSpecification of UpdateTable."));
     if (!definition.deadLetterTable().isEmpty()) {
       checkDeadLetterTable(find(definition.account(), definition.deadLetterTable()), table);
     }
@@ -93,10 +92,9 @@ record TriggerPlanner(FeatureHost host) {
   private static void checkTarget(Definition definition) {
     URI url =
         parse(definition.url())
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        "--url must be an HTTP or HTTPS URL without a user or a query. To send a token, use --secret."));
+            .orElseThrow(() ->
+                new AdminException(
+                    "--url must be an HTTP or HTTPS URL without a user or a query. To send a token, use --secret."));
     try {
       if (HttpFunctionTransport.token(definition).isPresent() && !HostNames.isConfidential(url)) {
         throw new AdminException("A secret is sent only over HTTPS, or to this machine.");
@@ -110,12 +108,11 @@ record TriggerPlanner(FeatureHost host) {
   private static Optional<URI> parse(String text) {
     try {
       return Optional.of(new URI(text))
-          .filter(
-              url ->
-                  text.matches("https?://.*")
-                      && url.getHost() != null
-                      && url.getUserInfo() == null
-                      && url.getQuery() == null);
+          .filter(url ->
+              text.matches("https?://.*")
+                  && url.getHost() != null
+                  && url.getUserInfo() == null
+                  && url.getQuery() == null);
     } catch (URISyntaxException e) {
       return Optional.empty();
     }

@@ -100,10 +100,8 @@ public final class TriggerService implements Triggers {
   @Override
   public List<Summary> list() {
     return AdminErrors.translate(STATUS_COMMAND, catalog::list).stream()
-        .map(
-            status ->
-                status.summarizeWithJob(
-                    host.clock().instant(), host.ownership().outside().problem()))
+        .map(status ->
+            status.summarizeWithJob(host.clock().instant(), host.ownership().outside().problem()))
         .toList();
   }
 

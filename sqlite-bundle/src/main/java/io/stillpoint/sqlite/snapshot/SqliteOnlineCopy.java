@@ -56,13 +56,12 @@ public final class SqliteOnlineCopy implements OnlineCopy {
       reader.runVoid(
           "instance '" + instance + "'",
           connection -> {
-            connection.setProgressHandler(
-                () -> {
-                  progress.accept(temporary.toFile().length());
-                  // Check the reader too: an interrupt sent just before the statement started is
-                  // lost.
-                  return reader.endReason() == null && !caller.isInterrupted();
-                });
+            connection.setProgressHandler(() -> {
+              progress.accept(temporary.toFile().length());
+              // Check the reader too: an interrupt sent just before the statement started is
+              // lost.
+              return reader.endReason() == null && !caller.isInterrupted();
+            });
             CopyFile.vacuumInto(connection, temporary);
           });
     } catch (InternalException e) {

@@ -63,15 +63,14 @@ class CoordinationTest {
       List<Callable<Long>> writers = new ArrayList<>();
       for (int i = 0; i < WRITERS; i++) {
         Bytes value = Bytes.utf8(round + "/" + i);
-        writers.add(
-            () -> {
-              barrier.await(20, TimeUnit.SECONDS);
-              try {
-                return revisions.update("c", "k", read.revision(), value, inSeconds(20)).revision();
-              } catch (StaleRevisionException e) {
-                return 0L;
-              }
-            });
+        writers.add(() -> {
+          barrier.await(20, TimeUnit.SECONDS);
+          try {
+            return revisions.update("c", "k", read.revision(), value, inSeconds(20)).revision();
+          } catch (StaleRevisionException e) {
+            return 0L;
+          }
+        });
       }
       int wins = 0;
       for (long revision : run(writers)) {

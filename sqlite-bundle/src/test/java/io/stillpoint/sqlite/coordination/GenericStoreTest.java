@@ -420,10 +420,9 @@ class GenericStoreTest {
     assertEquals(
         List.of("k0", "k1"),
         Stream.of("k0", "k1", "k2", "new0", "new1")
-            .filter(
-                key ->
-                    store.intents().begin(key, key, "kind", VALUE, deadline())
-                        instanceof BeginResult.Created)
+            .filter(key ->
+                store.intents().begin(key, key, "kind", VALUE, deadline())
+                    instanceof BeginResult.Created)
             .toList());
   }
 

@@ -54,10 +54,8 @@ class InMemoryShutdownTest {
     try {
       CountDownLatch reading = new CountDownLatch(1);
       Future<Long> read =
-          thread.submit(
-              () ->
-                  database.read(
-                      connection -> readAfterAbort(connection, reading), defaultDeadline()));
+          thread.submit(() ->
+              database.read(connection -> readAfterAbort(connection, reading), defaultDeadline()));
       assertTrue(reading.await(10, TimeUnit.SECONDS));
       assertTrue(database.shutDown("shutting down"), "all calls must return");
       database.close(saving -> {});

@@ -59,12 +59,11 @@ class MigrationsTest {
     List<Callable<Void>> runners = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       Connection connection = open();
-      runners.add(
-          () -> {
-            barrier.await(20, TimeUnit.SECONDS);
-            Migrations.apply(connection, "t", List.of(ONE, TWO, THREE));
-            return null;
-          });
+      runners.add(() -> {
+        barrier.await(20, TimeUnit.SECONDS);
+        Migrations.apply(connection, "t", List.of(ONE, TWO, THREE));
+        return null;
+      });
     }
     for (Future<Void> runner : run(runners)) {
       runner.get();
@@ -82,18 +81,17 @@ class MigrationsTest {
     List<Callable<Void>> runners = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       Connection connection = open();
-      runners.add(
-          () -> {
-            connection.execute("BEGIN");
-            long version = connection.queryLong("SELECT max(version) FROM migrations");
-            barrier.await(20, TimeUnit.SECONDS);
-            if (version < 2) {
-              connection.executeOnce("CREATE TABLE b (x)");
-              connection.executeOnce("INSERT INTO migrations VALUES (2, '')");
-            }
-            connection.execute("COMMIT");
-            return null;
-          });
+      runners.add(() -> {
+        connection.execute("BEGIN");
+        long version = connection.queryLong("SELECT max(version) FROM migrations");
+        barrier.await(20, TimeUnit.SECONDS);
+        if (version < 2) {
+          connection.executeOnce("CREATE TABLE b (x)");
+          connection.executeOnce("INSERT INTO migrations VALUES (2, '')");
+        }
+        connection.execute("COMMIT");
+        return null;
+      });
     }
     int failed = 0;
     for (Future<Void> runner : run(runners)) {

@@ -32,11 +32,10 @@ class NetworkFileSystemTest {
   void warnsOnceAboutNetworkFileSystem(String type) throws Exception {
     List<Path> asked = new ArrayList<>();
     Path real =
-        acquire(
-            on -> {
-              asked.add(on);
-              return type;
-            });
+        acquire(on -> {
+          asked.add(on);
+          return type;
+        });
     assertEquals(List.of(real.getParent()), asked, "the file's folder is checked");
     assertEquals(1, warnings.size(), warnings::toString);
     assertTrue(
@@ -52,10 +51,9 @@ class NetworkFileSystemTest {
 
   @Test
   void acceptsUnknownFileSystemSilently() throws Exception {
-    acquire(
-        on -> {
-          throw new IOException("no mount table");
-        });
+    acquire(on -> {
+      throw new IOException("no mount table");
+    });
     assertEquals(List.of(), warnings);
   }
 

@@ -85,15 +85,14 @@ class ReaderPoolTest {
     ExecutorService caller = Executors.newSingleThreadExecutor();
     try {
       var read =
-          caller.submit(
-              () ->
-                  readers.read(
-                      connection -> {
-                        begun.countDown();
-                        await(stopped);
-                        return count(connection, Long.MAX_VALUE);
-                      },
-                      Deadline.after(Duration.ofMinutes(10))));
+          caller.submit(() ->
+              readers.read(
+                  connection -> {
+                    begun.countDown();
+                    await(stopped);
+                    return count(connection, Long.MAX_VALUE);
+                  },
+                  Deadline.after(Duration.ofMinutes(10))));
       await(begun);
       readers.stop("the test stops it");
       stopped.countDown();

@@ -130,16 +130,15 @@ class WriterTest {
       throws InterruptedException {
     CountDownLatch begun = new CountDownLatch(1);
     CompletableFuture<WriteOutcome<Integer>> held =
-        write(
-            c -> {
-              begun.countDown();
-              try {
-                assertTrue(queued.await(20, TimeUnit.SECONDS), "the others are queued");
-              } catch (InterruptedException e) {
-                throw new AssertionError(e);
-              }
-              return 0;
-            });
+        write(c -> {
+          begun.countDown();
+          try {
+            assertTrue(queued.await(20, TimeUnit.SECONDS), "the others are queued");
+          } catch (InterruptedException e) {
+            throw new AssertionError(e);
+          }
+          return 0;
+        });
     assertTrue(begun.await(20, TimeUnit.SECONDS), "the writer begins");
     return held;
   }
@@ -162,11 +161,10 @@ class WriterTest {
     var fails = write(insert(3, 4, 1));
     awaitQueued(2);
     var throwing =
-        write(
-            c -> {
-              c.executeOnce("INSERT INTO t VALUES (5)");
-              throw new IllegalStateException("on purpose");
-            });
+        write(c -> {
+          c.executeOnce("INSERT INTO t VALUES (5)");
+          throw new IllegalStateException("on purpose");
+        });
     awaitQueued(3);
     var last = write(insert(6, 3));
     awaitQueued(4);
@@ -415,14 +413,13 @@ class WriterTest {
   void abortCompletesQueuedAndRunningOperations() throws Exception {
     CountDownLatch running = new CountDownLatch(1);
     var runs =
-        write(
-            c -> {
-              c.executeOnce("INSERT INTO t VALUES (1)");
-              running.countDown();
-              return c.queryLong(
-                  "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*)"
-                      + " FROM n");
-            });
+        write(c -> {
+          c.executeOnce("INSERT INTO t VALUES (1)");
+          running.countDown();
+          return c.queryLong(
+              "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*)"
+                  + " FROM n");
+        });
     assertTrue(running.await(20, TimeUnit.SECONDS), "the endless operation begins");
     var waits = write(insert(2));
     awaitQueued(1);

@@ -69,21 +69,20 @@ class CopyTest {
       TestTables.load(started, table, 20_000, 400);
       CountDownLatch writing = new CountDownLatch(1);
       Future<Integer> writer =
-          threads.submit(
-              () -> {
-                int round = 0;
-                while (!stop.get()) {
-                  round++;
-                  // These two items have equal lengths in any consistent copy.
-                  TestTables.commit(
-                      started,
-                      table,
-                      TestTables.put(table, 1, 500 + round),
-                      TestTables.put(table, 19_999, 500 + round));
-                  writing.countDown();
-                }
-                return round;
-              });
+          threads.submit(() -> {
+            int round = 0;
+            while (!stop.get()) {
+              round++;
+              // These two items have equal lengths in any consistent copy.
+              TestTables.commit(
+                  started,
+                  table,
+                  TestTables.put(table, 1, 500 + round),
+                  TestTables.put(table, 19_999, 500 + round));
+              writing.countDown();
+            }
+            return round;
+          });
       assertTrue(writing.await(10, TimeUnit.SECONDS), "the writer wrote");
       List<Long> progress = new ArrayList<>();
       long size =
@@ -130,17 +129,16 @@ class CopyTest {
       CountDownLatch copying = new CountDownLatch(1);
       CountDownLatch resume = new CountDownLatch(1);
       Future<Long> copy =
-          threads.submit(
-              () ->
-                  started
-                      .instance
-                      .copies()
-                      .copyTo(
-                          folder.resolve("copy.db"),
-                          bytes -> {
-                            copying.countDown();
-                            await(resume);
-                          }));
+          threads.submit(() ->
+              started
+                  .instance
+                  .copies()
+                  .copyTo(
+                      folder.resolve("copy.db"),
+                      bytes -> {
+                        copying.countDown();
+                        await(resume);
+                      }));
       assertTrue(copying.await(10, TimeUnit.SECONDS), "the copy reports progress");
       LimitExceededException refused =
           assertThrows(
@@ -213,17 +211,16 @@ class CopyTest {
     assertEquals(4, started.storage().limits().freeSlots());
     CountDownLatch copying = new CountDownLatch(1);
     Future<Long> copy =
-        threads.submit(
-            () ->
-                started
-                    .instance
-                    .copies()
-                    .copyTo(
-                        folder.resolve("copy.db"),
-                        bytes -> {
-                          copying.countDown();
-                          started.storage().abort();
-                        }));
+        threads.submit(() ->
+            started
+                .instance
+                .copies()
+                .copyTo(
+                    folder.resolve("copy.db"),
+                    bytes -> {
+                      copying.countDown();
+                      started.storage().abort();
+                    }));
     assertTrue(copying.await(10, TimeUnit.SECONDS), "the copy reports progress");
     ExecutionException ended =
         assertThrows(ExecutionException.class, () -> copy.get(10, TimeUnit.SECONDS));

@@ -98,14 +98,13 @@ class FileSnapshotTest {
         assertTrue(logBytes(started) > before + 5_000_000, before + " to " + logBytes(started));
         long began = System.nanoTime();
         List<Integer> result =
-            runExternally(
-                statement -> {
-                  statement.execute("PRAGMA busy_timeout = 400");
-                  try (var rows = statement.executeQuery("PRAGMA wal_checkpoint(TRUNCATE)")) {
-                    rows.next();
-                    return List.of(rows.getInt(1), rows.getInt(2), rows.getInt(3));
-                  }
-                });
+            runExternally(statement -> {
+              statement.execute("PRAGMA busy_timeout = 400");
+              try (var rows = statement.executeQuery("PRAGMA wal_checkpoint(TRUNCATE)")) {
+                rows.next();
+                return List.of(rows.getInt(1), rows.getInt(2), rows.getInt(3));
+              }
+            });
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
         assertEquals(1, result.get(0), "busy");
         assertTrue(millis >= 400, "it waited out its timeout: " + millis + " ms");
@@ -113,14 +112,13 @@ class FileSnapshotTest {
         assertEquals(199, drain(items).size());
       }
       int busy =
-          runExternally(
-              statement -> {
-                statement.execute("PRAGMA busy_timeout = 5000");
-                try (var rows = statement.executeQuery("PRAGMA wal_checkpoint(TRUNCATE)")) {
-                  rows.next();
-                  return rows.getInt(1);
-                }
-              });
+          runExternally(statement -> {
+            statement.execute("PRAGMA busy_timeout = 5000");
+            try (var rows = statement.executeQuery("PRAGMA wal_checkpoint(TRUNCATE)")) {
+              rows.next();
+              return rows.getInt(1);
+            }
+          });
       assertEquals(0, busy);
       assertEquals(0, logBytes(started));
     }
@@ -176,18 +174,17 @@ class FileSnapshotTest {
       TestTables.load(started, TestTables.active(started, "a"), 50, 20);
     }
     String[] parts = key.split(",", 2);
-    runExternally(
-        statement -> {
-          statement.execute("ALTER TABLE i1 RENAME TO old");
-          statement.execute(
-              "CREATE TABLE i1 ("
-                  + parts[0]
-                  + ", w BLOB NOT NULL, h BLOB NOT NULL, v BLOB NOT NULL"
-                  + (parts.length == 2 ? "," + parts[1] : "")
-                  + ")");
-          statement.execute("INSERT INTO i1 SELECT * FROM old ORDER BY substr(hex(k), -2)");
-          return statement.execute("DROP TABLE old");
-        });
+    runExternally(statement -> {
+      statement.execute("ALTER TABLE i1 RENAME TO old");
+      statement.execute(
+          "CREATE TABLE i1 ("
+              + parts[0]
+              + ", w BLOB NOT NULL, h BLOB NOT NULL, v BLOB NOT NULL"
+              + (parts.length == 2 ? "," + parts[1] : "")
+              + ")");
+      statement.execute("INSERT INTO i1 SELECT * FROM old ORDER BY substr(hex(k), -2)");
+      return statement.execute("DROP TABLE old");
+    });
     try (SqliteFixture started = start(7);
         TableSnapshot snapshot = open(started)) {
       assertFalse(snapshot.keyOrdered());

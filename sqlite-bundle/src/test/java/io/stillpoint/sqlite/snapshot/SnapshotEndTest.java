@@ -316,19 +316,18 @@ class SnapshotEndTest {
       List<Future<Integer>> readers = new ArrayList<>();
       for (int t = 0; t < 6; t++) {
         readers.add(
-            threads.submit(
-                () -> {
-                  int opened = 0;
-                  for (int i = 0; i < 30; i++) {
-                    try (TableSnapshot snapshot = open(started)) {
-                      opened++;
-                      assertEquals(300, drain(snapshot.items()).size());
-                    } catch (LimitExceededException e) {
-                      Thread.onSpinWait();
-                    }
-                  }
-                  return opened;
-                }));
+            threads.submit(() -> {
+              int opened = 0;
+              for (int i = 0; i < 30; i++) {
+                try (TableSnapshot snapshot = open(started)) {
+                  opened++;
+                  assertEquals(300, drain(snapshot.items()).size());
+                } catch (LimitExceededException e) {
+                  Thread.onSpinWait();
+                }
+              }
+              return opened;
+            }));
       }
       for (int i = 0; i < 300; i++) {
         TestTables.put(started, table, i, 30);

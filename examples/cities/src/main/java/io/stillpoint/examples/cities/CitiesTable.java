@@ -65,15 +65,14 @@ public final class CitiesTable {
             .projection(p -> p.projectionType(ProjectionType.INCLUDE).nonKeyAttributes("name"))
             .build();
     try {
-      client.createTable(
-          t ->
-              t.tableName(name)
-                  .billingMode(BillingMode.PAY_PER_REQUEST)
-                  .attributeDefinitions(
-                      stringAttribute("country"), stringAttribute("place"), stringAttribute("name"))
-                  .keySchema(key("country", KeyType.HASH), key("place", KeyType.RANGE))
-                  .globalSecondaryIndexes(byName)
-                  .vectorIndexes(byPosition));
+      client.createTable(t ->
+          t.tableName(name)
+              .billingMode(BillingMode.PAY_PER_REQUEST)
+              .attributeDefinitions(
+                  stringAttribute("country"), stringAttribute("place"), stringAttribute("name"))
+              .keySchema(key("country", KeyType.HASH), key("place", KeyType.RANGE))
+              .globalSecondaryIndexes(byName)
+              .vectorIndexes(byPosition));
     } catch (ResourceInUseException e) {
       System.out.println("Table " + name + " already exists; overwriting its places.");
     }
@@ -113,11 +112,10 @@ public final class CitiesTable {
       for (int from = 0; from < places.size(); from += BATCH_SIZE) {
         List<Place> batch = places.subList(from, Math.min(from + BATCH_SIZE, places.size()));
         batches.add(
-            loaders.submit(
-                () -> {
-                  write(batch);
-                  progress.accept(loaded.addAndGet(batch.size()));
-                }));
+            loaders.submit(() -> {
+              write(batch);
+              progress.accept(loaded.addAndGet(batch.size()));
+            }));
       }
       for (Future<?> batch : batches) {
         batch.get();
@@ -152,12 +150,11 @@ public final class CitiesTable {
   /** Counts a country's places on the server. */
   public int count(String country) {
     return client
-        .queryPaginator(
-            q ->
-                q.tableName(name)
-                    .select(Select.COUNT)
-                    .keyConditionExpression("country = :c")
-                    .expressionAttributeValues(Map.of(":c", AttributeValue.fromS(country))))
+        .queryPaginator(q ->
+            q.tableName(name)
+                .select(Select.COUNT)
+                .keyConditionExpression("country = :c")
+                .expressionAttributeValues(Map.of(":c", AttributeValue.fromS(country))))
         .stream()
         .mapToInt(QueryResponse::count)
         .sum();
@@ -166,16 +163,15 @@ public final class CitiesTable {
   /** Returns the names of a region's places in key order. */
   public List<String> namesInRegion(String country, String admin1) {
     return client
-        .queryPaginator(
-            q ->
-                q.tableName(name)
-                    .keyConditionExpression("country = :c AND begins_with(place, :r)")
-                    .projectionExpression("#n")
-                    .expressionAttributeNames(Map.of("#n", "name"))
-                    .expressionAttributeValues(
-                        Map.of(
-                            ":c", AttributeValue.fromS(country),
-                            ":r", AttributeValue.fromS(admin1 + "#"))))
+        .queryPaginator(q ->
+            q.tableName(name)
+                .keyConditionExpression("country = :c AND begins_with(place, :r)")
+                .projectionExpression("#n")
+                .expressionAttributeNames(Map.of("#n", "name"))
+                .expressionAttributeValues(
+                    Map.of(
+                        ":c", AttributeValue.fromS(country),
+                        ":r", AttributeValue.fromS(admin1 + "#"))))
         .items()
         .stream()
         .map(item -> string(item, "name"))
@@ -188,12 +184,8 @@ public final class CitiesTable {
   /** Searches the ByPosition index for the places nearest to one, which comes first itself. */
   public List<Neighbor> nearest(Place place, int count) {
     return client
-        .searchVectors(
-            s ->
-                s.tableName(name)
-                    .indexName("ByPosition")
-                    .searchVector(place.position())
-                    .topK(count))
+        .searchVectors(s ->
+            s.tableName(name).indexName("ByPosition").searchVector(place.position()).topK(count))
         .searchResults()
         .stream()
         .map(

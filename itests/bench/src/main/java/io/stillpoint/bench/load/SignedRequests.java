@@ -133,14 +133,13 @@ public record SignedRequests(URI endpoint, AwsCredentialsIdentity key) {
     headers.forEach(head::putHeader);
     StringBuilder text = new StringBuilder("POST / HTTP/1.1\r\n");
     AwsV4HttpSigner.create()
-        .sign(
-            signing ->
-                signing
-                    .identity(key)
-                    .request(head.build())
-                    .payload(ContentStreamProvider.fromUtf8String(body))
-                    .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, service)
-                    .putProperty(AwsV4HttpSigner.REGION_NAME, "us-east-1"))
+        .sign(signing ->
+            signing
+                .identity(key)
+                .request(head.build())
+                .payload(ContentStreamProvider.fromUtf8String(body))
+                .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, service)
+                .putProperty(AwsV4HttpSigner.REGION_NAME, "us-east-1"))
         .request()
         .forEachHeader((name, values) -> text.append(name + ": " + values.get(0) + "\r\n"));
     return text + "\r\n" + body;

@@ -25,12 +25,11 @@ public final class Instances {
   static <T extends BackendInstance> T open(Function<StatusListener, T> start) throws Exception {
     CompletableFuture<Optional<String>> error = new CompletableFuture<>();
     T instance =
-        start.apply(
-            (status, reason) ->
-                error.complete(
-                    status == InstanceStatus.SERVING
-                        ? Optional.empty()
-                        : Optional.of(String.valueOf(reason))));
+        start.apply((status, reason) ->
+            error.complete(
+                status == InstanceStatus.SERVING
+                    ? Optional.empty()
+                    : Optional.of(String.valueOf(reason))));
     Optional<String> failure =
         error.completeOnTimeout(Optional.of("timed out"), 2, TimeUnit.MINUTES).get();
     if (failure.isPresent()) {

@@ -19,18 +19,18 @@ public final class Chart {
   /** The colors are from Okabe and Ito's palette for color-blind readers. */
   private static final String STYLE =
       """
-    <style>
-      text { font: 12px -apple-system, 'Segoe UI', Helvetica, Arial, sans-serif; fill: #1f2328 }
-      .title { font-size: 18px; font-weight: 600 } .panel { font-size: 13px; font-weight: 600 }
-      .muted { fill: #59636e } .card { fill: #fff; stroke: #d1d9e0 }
-      .custom { fill: #882255 }
-      .sqlite { fill: #56b4e9 } .postgres { fill: #0072b2 } .mongodb { fill: #009e73 }
-      .cassandra { fill: #cc79a7 } .dynoxide { fill: #9198a1 }
-      @media (prefers-color-scheme: dark) {
-        text { fill: #f0f6fc } .muted { fill: #9198a1 } .card { fill: #0d1117; stroke: #3d444d }
-      }
-    </style>
-    """;
+      <style>
+        text { font: 12px -apple-system, 'Segoe UI', Helvetica, Arial, sans-serif; fill: #1f2328 }
+        .title { font-size: 18px; font-weight: 600 } .panel { font-size: 13px; font-weight: 600 }
+        .muted { fill: #59636e } .card { fill: #fff; stroke: #d1d9e0 }
+        .custom { fill: #882255 }
+        .sqlite { fill: #56b4e9 } .postgres { fill: #0072b2 } .mongodb { fill: #009e73 }
+        .cassandra { fill: #cc79a7 } .dynoxide { fill: #9198a1 }
+        @media (prefers-color-scheme: dark) {
+          text { fill: #f0f6fc } .muted { fill: #9198a1 } .card { fill: #0d1117; stroke: #3d444d }
+        }
+      </style>
+      """;
 
   private final Results results;
   private final StringBuilder svg = new StringBuilder();

@@ -28,8 +28,8 @@ record WorkloadVerifier(Client client, Workload workload, String runId) {
           client.call(
               "PutItem",
               """
-    {"TableName":"bench","Item":{%s,"hits":{"N":"0"},"data":{"S":"%s"}}}
-    """
+              {"TableName":"bench","Item":{%s,"hits":{"N":"0"},"data":{"S":"%s"}}}
+              """
                   .formatted(counterKey(), "x".repeat(427)));
     }
   }
@@ -82,9 +82,9 @@ record WorkloadVerifier(Client client, Workload workload, String runId) {
         client.call(
             "Query",
             """
-    {"TableName":"indexed","IndexName":"%s","KeyConditionExpression":"%s = :key AND v = :v",
-     "ExpressionAttributeValues":{":key":{"S":"%s"},":v":{"S":"%s"}}}
-    """
+            {"TableName":"indexed","IndexName":"%s","KeyConditionExpression":"%s = :key AND v = :v",
+             "ExpressionAttributeValues":{":key":{"S":"%s"},":v":{"S":"%s"}}}
+            """
                 .formatted(index, key, attribute(item, key), attribute(item, "v")));
     return attribute(found, "data").equals(attribute(item, "data"));
   }

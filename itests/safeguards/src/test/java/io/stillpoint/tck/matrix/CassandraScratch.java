@@ -89,28 +89,25 @@ final class CassandraScratch extends GenericDatabase {
   @Override
   List<Raw> entries() {
     List<Raw> entries = new ArrayList<>();
-    forEachEntry(
-        (table, row) ->
-            entries.add(
-                new Raw(
-                    row.getByteBuffer("key"),
-                    row.getByteBuffer("entry").slice().position(WRITE_ID_BYTES + HEADER_BYTES))));
+    forEachEntry((table, row) ->
+        entries.add(
+            new Raw(
+                row.getByteBuffer("key"),
+                row.getByteBuffer("entry").slice().position(WRITE_ID_BYTES + HEADER_BYTES))));
     return entries;
   }
 
   @Override
   Runnable backUp() {
     List<Runnable> steps = new ArrayList<>();
-    forEachEntry(
-        (table, row) ->
-            steps.add(
-                () ->
-                    execute(
-                        "UPDATE " + table + " SET entry = ? WHERE k = ? AND space = ? AND key = ?",
-                        row.getObject("entry"),
-                        row.getObject("k"),
-                        row.getObject("space"),
-                        row.getObject("key"))));
+    forEachEntry((table, row) ->
+        steps.add(() ->
+            execute(
+                "UPDATE " + table + " SET entry = ? WHERE k = ? AND space = ? AND key = ?",
+                row.getObject("entry"),
+                row.getObject("k"),
+                row.getObject("space"),
+                row.getObject("key"))));
     return () -> steps.forEach(Runnable::run);
   }
 

@@ -34,14 +34,13 @@ final class Databases implements AutoCloseable {
   @Override
   public synchronized void close() throws IOException {
     StringBuilder failures = new StringBuilder();
-    open.forEach(
-        (store, scratch) -> {
-          try {
-            scratch.close();
-          } catch (Exception e) {
-            failures.append(" %s: %s".formatted(store.title(), e.getMessage()));
-          }
-        });
+    open.forEach((store, scratch) -> {
+      try {
+        scratch.close();
+      } catch (Exception e) {
+        failures.append(" %s: %s".formatted(store.title(), e.getMessage()));
+      }
+    });
     open.clear();
     if (!failures.isEmpty()) {
       throw new IOException("Cannot remove all scratch databases." + failures);

@@ -77,24 +77,21 @@ final class MongoScratch extends GenericDatabase {
   @Override
   List<Raw> entries() {
     List<Raw> entries = new ArrayList<>();
-    forEachEntry(
-        (collection, document) -> {
-          String key = document.getString("_id").getValue().substring(SPACE_DIGITS);
-          ByteBuffer value = ByteBuffer.wrap(document.getBinary("v").getData());
-          entries.add(
-              new Raw(ByteBuffer.wrap(HexFormat.of().parseHex(key)), value.position(HEADER_BYTES)));
-        });
+    forEachEntry((collection, document) -> {
+      String key = document.getString("_id").getValue().substring(SPACE_DIGITS);
+      ByteBuffer value = ByteBuffer.wrap(document.getBinary("v").getData());
+      entries.add(
+          new Raw(ByteBuffer.wrap(HexFormat.of().parseHex(key)), value.position(HEADER_BYTES)));
+    });
     return entries;
   }
 
   @Override
   Runnable backUp() {
     List<Runnable> steps = new ArrayList<>();
-    forEachEntry(
-        (collection, document) ->
-            steps.add(
-                () ->
-                    collection.replaceOne(new BsonDocument("_id", document.get("_id")), document)));
+    forEachEntry((collection, document) ->
+        steps.add(
+            () -> collection.replaceOne(new BsonDocument("_id", document.get("_id")), document)));
     return () -> steps.forEach(Runnable::run);
   }
 

@@ -46,11 +46,11 @@ final class CoordinationMutants {
                 PUBLICATIONS,
                 "return database.get().write(c -> publish(c, publication), deadline);",
                 """
-            PublishResult seen = database.get().write(c -> publish(c, publication), deadline);
-            if (!(seen instanceof PublishResult.Created)) { return seen; }
-            java.util.concurrent.locks.LockSupport.parkNanos(20_000_000L);
-            return database.get().write(c -> insert(c, publication), deadline);
-            """),
+                PublishResult seen = database.get().write(c -> publish(c, publication), deadline);
+                if (!(seen instanceof PublishResult.Created)) { return seen; }
+                java.util.concurrent.locks.LockSupport.parkNanos(20_000_000L);
+                return database.get().write(c -> insert(c, publication), deadline);
+                """),
         Mutant.of(
                 "takeover ignores the expected owner",
                 TEST + "Owners#letsOneConcurrentTakeoverWin",

@@ -22,10 +22,9 @@ class DetectionRateTest {
   Stream<DynamicTest> findsEachDefectInEveryRun(@TempDir Path folder) {
     return Stream.concat(RocksMutants.all().stream(), ElusiveMutants.all().stream())
         .filter(Mutant::matchesFilter)
-        .map(
-            mutant ->
-                DynamicTest.dynamicTest(
-                    mutant.name(), () -> run(mutant, Files.createTempDirectory(folder, "mutant"))));
+        .map(mutant ->
+            DynamicTest.dynamicTest(
+                mutant.name(), () -> run(mutant, Files.createTempDirectory(folder, "mutant"))));
   }
 
   private static void run(Mutant mutant, Path folder) throws Exception {

@@ -74,11 +74,10 @@ final class MutantRun {
             .build();
     Listener listener = new Listener();
     FutureTask<Void> running =
-        new FutureTask<>(
-            () -> {
-              launcher().execute(request, listener);
-              return null;
-            });
+        new FutureTask<>(() -> {
+          launcher().execute(request, listener);
+          return null;
+        });
     Thread thread = new Thread(running, "mutant");
     thread.setContextClassLoader(loader);
     thread.setDaemon(true);
@@ -149,12 +148,11 @@ final class MutantRun {
       }
       result
           .getThrowable()
-          .ifPresent(
-              thrown -> {
-                if (failure == null) {
-                  failure = thrown;
-                }
-              });
+          .ifPresent(thrown -> {
+            if (failure == null) {
+              failure = thrown;
+            }
+          });
     }
   }
 }

@@ -79,10 +79,9 @@ final class MutantSource {
   private static String stripComments(String source) {
     return LITERAL_OR_COMMENT
         .matcher(source)
-        .replaceAll(
-            match ->
-                match.group(1) == null
-                    ? Matcher.quoteReplacement(match.group())
-                    : match.group().replaceAll(".+", " "));
+        .replaceAll(match ->
+            match.group(1) == null
+                ? Matcher.quoteReplacement(match.group())
+                : match.group().replaceAll(".+", " "));
   }
 }

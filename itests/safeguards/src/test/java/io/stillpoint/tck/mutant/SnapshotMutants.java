@@ -107,10 +107,10 @@ final class SnapshotMutants {
    */
   private static String withAlteredDocument(String from, String to) {
     return """
-     super(row.table().altered(row.table().revision(),
-         io.stillpoint.api.bytes.Bytes.utf8(row.table().document().utf8().replace("%s", "%s")),
-         row.table().spaces()),
-     """
+    super(row.table().altered(row.table().revision(),
+        io.stillpoint.api.bytes.Bytes.utf8(row.table().document().utf8().replace("%s", "%s")),
+        row.table().spaces()),
+    """
         .formatted(from, to);
   }
 }

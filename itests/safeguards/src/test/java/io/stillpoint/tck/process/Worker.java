@@ -144,11 +144,10 @@ final class Worker {
           threadCommand[j] = command[j + 2].replace("%", Integer.toString(i));
         }
         responses.add(
-            executor.submit(
-                () -> {
-                  go.await();
-                  return respond(threadCommand);
-                }));
+            executor.submit(() -> {
+              go.await();
+              return respond(threadCommand);
+            }));
       }
       go.countDown();
       List<String> all = new ArrayList<>();

@@ -94,12 +94,11 @@ final class Defective {
 
   private boolean compact() {
     compactions++;
-    deleted.forEach(
-        (at, entry) -> {
-          if (live(at).isEmpty()) {
-            storage.load(revision(at.table()), at.space(), List.of(entry), Model.deadline());
-          }
-        });
+    deleted.forEach((at, entry) -> {
+      if (live(at).isEmpty()) {
+        storage.load(revision(at.table()), at.space(), List.of(entry), Model.deadline());
+      }
+    });
     deleted.clear();
     return true;
   }

@@ -72,12 +72,9 @@ final class FileFuzzing {
   static List<Bytes> importSamples() {
     return Samples.lines("imports.txt").stream()
         .map(line -> Bytes.utf8(line.utf8().replace("\\n", "\n")))
-        .flatMap(
-            file ->
-                Stream.of(
-                    file,
-                    compress(file, GZIPOutputStream::new),
-                    compress(file, ZstdOutputStream::new)))
+        .flatMap(file ->
+            Stream.of(
+                file, compress(file, GZIPOutputStream::new), compress(file, ZstdOutputStream::new)))
         .toList();
   }
 
@@ -95,16 +92,10 @@ final class FileFuzzing {
 
   private static void importAs(Bytes input, ImportFormat format, boolean useManifests) {
     BackupStore store = new Everywhere(input);
-    allowRefusal(
-        () ->
-            readAll(
-                new ImportReader(
-                    store,
-                    store.list("file"),
-                    useManifests,
-                    format,
-                    MANIFEST.info().table(),
-                    true)));
+    allowRefusal(() ->
+        readAll(
+            new ImportReader(
+                store, store.list("file"), useManifests, format, MANIFEST.info().table(), true)));
   }
 
   /** The samples lack their checksums, which no mutation would keep right. */
@@ -137,11 +128,9 @@ final class FileFuzzing {
 
     Bytes data = compress(input, GZIPOutputStream::new);
     var file = new Manifest.DataFile("data", 1, data.length(), data.sha256().hex(), "");
-    allowRefusal(
-        () ->
-            readAll(
-                new BackupReader(
-                    new Everywhere(data), new Manifest(MANIFEST.info(), List.of(file)))));
+    allowRefusal(() ->
+        readAll(
+            new BackupReader(new Everywhere(data), new Manifest(MANIFEST.info(), List.of(file)))));
   }
 
   private static void readAll(ItemSource source) {

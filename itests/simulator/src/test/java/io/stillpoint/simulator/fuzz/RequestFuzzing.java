@@ -50,19 +50,17 @@ final class RequestFuzzing {
         .matcher(text)
         .results()
         .map(MatchResult::group)
-        .forEach(
-            name -> {
-              if (name.startsWith("#")) {
-                request.withObjectProperty("ExpressionAttributeNames").put(name, name.substring(1));
-              } else {
-                request
-                    .withObjectProperty("ExpressionAttributeValues")
-                    .set(
-                        name,
-                        Objects.requireNonNullElse(
-                            VALUES.get(name.substring(1, 2)), VALUES.get("s")));
-              }
-            });
+        .forEach(name -> {
+          if (name.startsWith("#")) {
+            request.withObjectProperty("ExpressionAttributeNames").put(name, name.substring(1));
+          } else {
+            request
+                .withObjectProperty("ExpressionAttributeValues")
+                .set(
+                    name,
+                    Objects.requireNonNullElse(VALUES.get(name.substring(1, 2)), VALUES.get("s")));
+          }
+        });
     ENGINE.send(operation, Bytes.utf8(request.toString()));
   }
 

@@ -154,10 +154,8 @@ final class Rewriter {
               "([Ljava/lang/Object;)L" + call.owner + ";"));
     } else {
       substituteFor(call.owner, call.name, call.desc)
-          .map(
-              to ->
-                  new MethodInsnNode(
-                      Opcodes.INVOKESTATIC, to.getOwner(), to.getName(), to.getDesc()))
+          .map(to ->
+              new MethodInsnNode(Opcodes.INVOKESTATIC, to.getOwner(), to.getName(), to.getDesc()))
           .ifPresent(substitute -> code.set(call, substitute));
     }
   }
@@ -165,16 +163,15 @@ final class Rewriter {
   private void rewriteMethodReference(InvokeDynamicInsnNode reference) {
     Handle target = (Handle) reference.bsmArgs[1];
     substituteFor(target.getOwner(), target.getName(), target.getDesc())
-        .ifPresent(
-            substitute -> {
-              reference.bsmArgs[1] = substitute;
-              // A bound receiver must have exactly the type of the substitute's first parameter.
-              Type[] bound =
-                  Arrays.copyOf(
-                      Type.getArgumentTypes(substitute.getDesc()),
-                      Type.getArgumentCount(reference.desc));
-              reference.desc = Type.getMethodDescriptor(Type.getReturnType(reference.desc), bound);
-            });
+        .ifPresent(substitute -> {
+          reference.bsmArgs[1] = substitute;
+          // A bound receiver must have exactly the type of the substitute's first parameter.
+          Type[] bound =
+              Arrays.copyOf(
+                  Type.getArgumentTypes(substitute.getDesc()),
+                  Type.getArgumentCount(reference.desc));
+          reference.desc = Type.getMethodDescriptor(Type.getReturnType(reference.desc), bound);
+        });
   }
 
   /** Returns code that replaces the top references on the stack with an array of them. */

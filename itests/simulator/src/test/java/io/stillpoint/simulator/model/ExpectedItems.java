@@ -27,15 +27,14 @@ public interface ExpectedItems {
   static ExpectedItems mixOf(String subject, List<Items> versions) {
     return items ->
         IntStream.range(0, Items.KEYS)
-            .forEach(
-                key ->
-                    Violation.require(
-                        versions.stream().anyMatch(version -> version.get(key) == items.get(key)),
-                        Violation.Rule.COPY,
-                        "%s has %s, whose key %d is as in none of %s",
-                        subject,
-                        items,
-                        key,
-                        versions));
+            .forEach(key ->
+                Violation.require(
+                    versions.stream().anyMatch(version -> version.get(key) == items.get(key)),
+                    Violation.Rule.COPY,
+                    "%s has %s, whose key %d is as in none of %s",
+                    subject,
+                    items,
+                    key,
+                    versions));
   }
 }

@@ -72,14 +72,13 @@ public record StreamConsumer(
 
   private boolean endsWith(List<ItemChange> owed) {
     return IntStream.range(0, Items.KEYS)
-        .allMatch(
-            key -> {
-              List<ItemChange> expected = ofKey(owed, key);
-              List<ItemChange> actual = ofKey(received, key);
-              return actual
-                  .subList(Math.max(0, actual.size() - expected.size()), actual.size())
-                  .equals(expected);
-            });
+        .allMatch(key -> {
+          List<ItemChange> expected = ofKey(owed, key);
+          List<ItemChange> actual = ofKey(received, key);
+          return actual
+              .subList(Math.max(0, actual.size() - expected.size()), actual.size())
+              .equals(expected);
+        });
   }
 
   private static List<ItemChange> ofKey(List<ItemChange> changes, int key) {

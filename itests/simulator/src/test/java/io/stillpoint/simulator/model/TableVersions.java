@@ -59,10 +59,8 @@ public final class TableVersions {
   private Stream<Version> successors(Write write) {
     return heads.stream()
         .filter(head -> write.condition().test(head.items()))
-        .map(
-            head ->
-                new Version(
-                    head, head.items().with(write.changes()), write.sent(), write.answered()));
+        .map(head ->
+            new Version(head, head.items().with(write.changes()), write.sent(), write.answered()));
   }
 
   /** Returns what the table may have contained at some instant of a period. */

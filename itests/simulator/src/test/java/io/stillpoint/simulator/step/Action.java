@@ -217,14 +217,13 @@ public enum Action implements StepKind {
   private static void swapSource(Simulation on) {
     on.source
         .map(site -> new TableCommands(on, site))
-        .ifPresent(
-            commands -> {
-              if (mayBeInSwap(on.sourceTable()) && on.oneIn(2)) {
-                commands.swapBack(on.sourceTable());
-              } else {
-                commands.swap(on.sourceTable());
-              }
-            });
+        .ifPresent(commands -> {
+          if (mayBeInSwap(on.sourceTable()) && on.oneIn(2)) {
+            commands.swapBack(on.sourceTable());
+          } else {
+            commands.swap(on.sourceTable());
+          }
+        });
   }
 
   private static void restoreArchive(Simulation on, BiConsumer<LiveTable, TableName> restore) {

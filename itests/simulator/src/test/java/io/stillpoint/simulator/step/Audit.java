@@ -29,13 +29,12 @@ record Audit(Simulation simulation, Site site) {
             .filter(job -> job.stage() == JobState.Stage.FAILED)
             .map(JobSummary::id)
             .toList();
-    listed.forEach(
-        name ->
-            Violation.require(
-                site.model.tables.containsKey(name),
-                Rule.EFFECT,
-                "%s exists, but was refused or deleted",
-                name));
+    listed.forEach(name ->
+        Violation.require(
+            site.model.tables.containsKey(name),
+            Rule.EFFECT,
+            "%s exists, but was refused or deleted",
+            name));
     for (TableName name : List.copyOf(site.model.tables.keySet())) {
       if (listed.contains(name)) {
         auditPresent(name);

@@ -50,30 +50,28 @@ record BackupCommands(Simulation simulation, Site site) {
     site.model.backups.stream()
         .filter(backup -> backup.id().equals(started.value()))
         .findAny()
-        .ifPresent(
-            backup ->
-                simulation.freeName(backup.account()).ifPresent(name -> restore(backup, name)));
+        .ifPresent(backup ->
+            simulation.freeName(backup.account()).ifPresent(name -> restore(backup, name)));
   }
 
   /** Deletes a new backup, so that all that the model expects of the other backups still holds. */
   void backUpAndDelete(LiveTable table) {
     backUp(table)
-        .ifSucceeded(
-            id -> {
-              site.model.startedBackups.remove(id);
-              simulation.sleep(Duration.ofSeconds(10));
-              simulation
-                  .command(
-                      "backup:delete " + id,
-                      () ->
-                          site.call(
-                              Backups.class,
-                              backups -> {
-                                backups.delete(id);
-                                return id;
-                              }))
-                  .ifSucceeded(site.model.deletedBackups::add);
-            });
+        .ifSucceeded(id -> {
+          site.model.startedBackups.remove(id);
+          simulation.sleep(Duration.ofSeconds(10));
+          simulation
+              .command(
+                  "backup:delete " + id,
+                  () ->
+                      site.call(
+                          Backups.class,
+                          backups -> {
+                            backups.delete(id);
+                            return id;
+                          }))
+              .ifSucceeded(site.model.deletedBackups::add);
+        });
   }
 
   /** Checks that the deleted backups are gone, which they are not if their jobs were refused. */
@@ -130,12 +128,11 @@ record BackupCommands(Simulation simulation, Site site) {
   void refresh() {
     if (!site.model.startedBackups.isEmpty()) {
       site.call(Backups.class, Backups::list)
-          .ifSucceeded(
-              listed ->
-                  listed.stream()
-                      .filter(backup -> backup.state() == BackupSummary.State.AVAILABLE)
-                      .filter(backup -> site.model.startedBackups.containsKey(backup.id()))
-                      .forEach(this::complete));
+          .ifSucceeded(listed ->
+              listed.stream()
+                  .filter(backup -> backup.state() == BackupSummary.State.AVAILABLE)
+                  .filter(backup -> site.model.startedBackups.containsKey(backup.id()))
+                  .forEach(this::complete));
     }
   }
 
@@ -167,9 +164,8 @@ record BackupCommands(Simulation simulation, Site site) {
   void restoreAnyBackup() {
     simulation
         .pick(site.model.backups)
-        .ifPresent(
-            backup ->
-                simulation.freeName(backup.account()).ifPresent(name -> restore(backup, name)));
+        .ifPresent(backup ->
+            simulation.freeName(backup.account()).ifPresent(name -> restore(backup, name)));
   }
 
   Reply<String> restore(Model.Backup backup, TableName target) {
@@ -266,10 +262,9 @@ record BackupCommands(Simulation simulation, Site site) {
   private void expectEarlierTable(TableName name, List<DisasterRecovery.TableStep> steps) {
     Optional<String> job =
         steps.stream()
-            .filter(
-                step ->
-                    step.action() == DisasterRecovery.Action.RESTORING
-                        && name.equals(new TableName(step.account(), step.table())))
+            .filter(step ->
+                step.action() == DisasterRecovery.Action.RESTORING
+                    && name.equals(new TableName(step.account(), step.table())))
             .map(DisasterRecovery.TableStep::job)
             .findAny();
     List<Items> versions =

@@ -149,11 +149,9 @@ record Clients(Simulation simulation, Site site) {
 
   private static List<String> puts(LiveTable table, Map<Integer, Long> changes) {
     List<String> actions = new ArrayList<>();
-    changes.forEach(
-        (key, value) ->
-            actions.add(
-                "{'Put':{'TableName':'%s',%s}}"
-                    .formatted(table.name.name(), Schema.item(key, value))));
+    changes.forEach((key, value) ->
+        actions.add(
+            "{'Put':{'TableName':'%s',%s}}".formatted(table.name.name(), Schema.item(key, value))));
     return actions;
   }
 
@@ -259,21 +257,18 @@ record Clients(Simulation simulation, Site site) {
     Reply<Long> reply = read(table.name, key);
     simulation.log("get %d from %s: %s", key, table, reply);
     requireNotRejected(table, reply);
-    reply.ifSucceeded(
-        value ->
-            table.versions.observe(
-                items -> items.get(key) == value,
-                Rule.ITEMS,
-                "Key " + key + " of " + table + " is " + value));
+    reply.ifSucceeded(value ->
+        table.versions.observe(
+            items -> items.get(key) == value,
+            Rule.ITEMS,
+            "Key " + key + " of " + table + " is " + value));
   }
 
   /** A scan may be rejected, because a swap can change the order between two pages. */
   Reply<Items> scan(LiveTable table) {
     Reply<Items> reply = readAll(table.name);
-    reply.ifSucceeded(
-        items ->
-            table.versions.observe(
-                items::equals, Rule.ITEMS, "A scan of " + table + " gave " + items));
+    reply.ifSucceeded(items ->
+        table.versions.observe(items::equals, Rule.ITEMS, "A scan of " + table + " gave " + items));
     return reply;
   }
 
@@ -298,12 +293,11 @@ record Clients(Simulation simulation, Site site) {
   /** An index that answers must be complete, whatever the model knows about its status. */
   Reply<Items> queryIndex(LiveTable table, int indexKey) {
     Reply<Items> reply = readIndex(table.name, indexKey);
-    reply.ifSucceeded(
-        found ->
-            table.versions.observe(
-                items -> items.where(value -> value % Schema.INDEX_KEYS == indexKey).equals(found),
-                Rule.INDEX,
-                "Index key " + indexKey + " of " + table + " has " + found));
+    reply.ifSucceeded(found ->
+        table.versions.observe(
+            items -> items.where(value -> value % Schema.INDEX_KEYS == indexKey).equals(found),
+            Rule.INDEX,
+            "Index key " + indexKey + " of " + table + " has " + found));
     return reply;
   }
 
@@ -337,16 +331,14 @@ record Clients(Simulation simulation, Site site) {
     String start = read.cursor.map(key -> ",'ExclusiveStartKey':" + key).orElse("");
     return site.request(
             table, operation, members + ",'Limit':" + simulation.random().nextInt(3, 20) + start)
-        .map(
-            page -> {
-              for (JsonNode item : page.get("Items")) {
-                if (!Schema.isExpiring(item)) {
-                  read.add(Schema.keyOf(item), Schema.valueOf(item));
-                }
-              }
-              read.cursor =
-                  Optional.ofNullable(page.get("LastEvaluatedKey")).map(JsonNode::toString);
-              return read.cursor.isPresent();
-            });
+        .map(page -> {
+          for (JsonNode item : page.get("Items")) {
+            if (!Schema.isExpiring(item)) {
+              read.add(Schema.keyOf(item), Schema.valueOf(item));
+            }
+          }
+          read.cursor = Optional.ofNullable(page.get("LastEvaluatedKey")).map(JsonNode::toString);
+          return read.cursor.isPresent();
+        });
   }
 }

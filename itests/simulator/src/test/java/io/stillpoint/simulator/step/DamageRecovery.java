@@ -81,11 +81,10 @@ final class DamageRecovery {
     plan = started.tables();
     savedTriggers = started.declared().triggers();
     new RoleCommands(simulation, site).restore(started.declared().access());
-    plan.forEach(
-        step ->
-            simulation.log(
-                "backup:restore --all: %s %s %s %s",
-                nameOf(step), step.action(), step.source(), step.note().orElse("")));
+    plan.forEach(step ->
+        simulation.log(
+            "backup:restore --all: %s %s %s %s",
+            nameOf(step), step.action(), step.source(), step.note().orElse("")));
     Operator.awaitCalm(simulation, List.of(operator));
     Reply<?> resumed = resumeTtl(request);
     if (!resumed.succeeded() && resumed.error().contains("swap")) {
@@ -183,11 +182,10 @@ final class DamageRecovery {
   /** Returns whether the plan has promised to resume a table's TTL. */
   private boolean hadPausedTtl(LiveTable table) {
     return plan.stream()
-        .anyMatch(
-            step ->
-                nameOf(step).equals(table.name)
-                    && step.action() != DisasterRecovery.Action.BLOCKED
-                    && !step.pausedTtl().isEmpty());
+        .anyMatch(step ->
+            nameOf(step).equals(table.name)
+                && step.action() != DisasterRecovery.Action.BLOCKED
+                && !step.pausedTtl().isEmpty());
   }
 
   private boolean hasSettledSince(Duration time) {
@@ -226,11 +224,9 @@ final class DamageRecovery {
     }
     ExpectedItems expected =
         saved
-            .map(
-                time ->
-                    ExpectedItems.mixOf(
-                        "The recovered table " + table,
-                        table.versions.between(time, simulation.now())))
+            .map(time ->
+                ExpectedItems.mixOf(
+                    "The recovered table " + table, table.versions.between(time, simulation.now())))
             .orElse(ExpectedItems.NONE);
     boolean keepsSettings =
         saved.isPresent()
@@ -303,11 +299,10 @@ final class DamageRecovery {
   private boolean needsChoice(LiveTable table) {
     return simulation.damageCount() > 1
         && plan.stream()
-            .anyMatch(
-                step ->
-                    nameOf(step).equals(table.name)
-                        && step.action() == DisasterRecovery.Action.BLOCKED
-                        && step.note().orElse("").contains("--use"));
+            .anyMatch(step ->
+                nameOf(step).equals(table.name)
+                    && step.action() == DisasterRecovery.Action.BLOCKED
+                    && step.note().orElse("").contains("--use"));
   }
 
   private void requireLossReported(LiveTable table) {

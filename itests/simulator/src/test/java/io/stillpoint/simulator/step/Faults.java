@@ -205,10 +205,9 @@ final class Faults {
     List<Dump> outdated =
         dumps.stream()
             .filter(dump -> simulation.hasSettledBetween(dump.time(), simulation.now()))
-            .filter(
-                dump ->
-                    !mayBeHome(dump.contents().instance())
-                        && simulation.isKeptInUse(dump.contents().instance()))
+            .filter(dump ->
+                !mayBeHome(dump.contents().instance())
+                    && simulation.isKeptInUse(dump.contents().instance()))
             .toList();
     if (!outdated.isEmpty()) {
       Dump dump = fault.pick(outdated);

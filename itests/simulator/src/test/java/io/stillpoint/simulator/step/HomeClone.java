@@ -88,11 +88,10 @@ final class HomeClone {
     readable.add(copy);
     clone
         .network()
-        .onCall(
-            (caller, destination) ->
-                forbid(
-                    destination instanceof Database && !readable.contains(destination),
-                    "calls another database"));
+        .onCall((caller, destination) ->
+            forbid(
+                destination instanceof Database && !readable.contains(destination),
+                "calls another database"));
     clone.network().onWrite(this::onWrite);
   }
 
@@ -241,11 +240,9 @@ final class HomeClone {
     recover
         .plan()
         .map(RecoveryPlan::findings)
-        .ifSucceeded(
-            findings ->
-                findings.forEach(
-                    found ->
-                        found.remedies().forEach(each -> choices.add(new Choice(found, each)))));
+        .ifSucceeded(findings ->
+            findings.forEach(
+                found -> found.remedies().forEach(each -> choices.add(new Choice(found, each)))));
     choices.removeIf(choice -> !wanted.test(choice.name()));
     writesUntilCrash = simulation.oneIn(2) ? simulation.random().nextInt(30) : 0;
     simulation.pick(choices).ifPresent(choice -> recover.apply(choice.finding(), choice.remedy()));

@@ -171,9 +171,8 @@ final class Operator {
   private void checkHealth(Server server) {
     for (Result result :
         server
-            .call(
-                services ->
-                    services.all(HealthCheck.class).stream().map(HealthCheck::execute).toList())
+            .call(services ->
+                services.all(HealthCheck.class).stream().map(HealthCheck::execute).toList())
             .orElse(List.of())) {
       if (!result.isOk()) {
         follow(server, result.iterator().next().getMessage());
@@ -217,11 +216,10 @@ final class Operator {
       new ServerCommands(simulation, site).createKey();
     }
     find(SET_HOME, warning)
-        .ifPresent(
-            home -> {
-              simulation.log("set home=%s on %s", home, server);
-              server.setHome(home);
-            });
+        .ifPresent(home -> {
+          simulation.log("set home=%s on %s", home, server);
+          server.setHome(home);
+        });
   }
 
   private void deleteStranded(TableName table, String warning) {

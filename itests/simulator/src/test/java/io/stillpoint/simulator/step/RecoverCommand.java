@@ -41,10 +41,8 @@ record RecoverCommand(Simulation simulation, Site site, Server server) {
   private static void confirm(RecoveryPlan plan, String subject, Remedy shown) {
     plan.steps(Map.of(subject, shown.name())).stream()
         .filter(step -> step.subject().equals(subject))
-        .filter(
-            step ->
-                step.remedy().effect().equals(shown.effect())
-                    && step.remedy().kind() == shown.kind())
+        .filter(step ->
+            step.remedy().effect().equals(shown.effect()) && step.remedy().kind() == shown.kind())
         .findFirst()
         .orElseThrow(() -> new AdminException("The plan has changed."))
         .apply();

@@ -27,7 +27,8 @@ record RoleCommands(Simulation simulation, Site site) {
   private static final String NAME = "shop";
   private static final String POLICY =
       """
-      {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "*", "Resource": "*"}}""";
+      {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "*", "Resource": "*"}}\
+      """;
 
   /** Longer than any run, so that no expiry hides a lost revocation. */
   private static final Duration SESSION_TIME = Duration.ofDays(1_000);
@@ -40,11 +41,10 @@ record RoleCommands(Simulation simulation, Site site) {
         .command(
             "role:delete " + NAME,
             () -> site.run(Roles.class, roles -> roles.deleteRole(ACCOUNT, NAME)))
-        .ifSucceeded(
-            done -> {
-              old.ifPresent(id -> site.model.deletedRoles.put(id, simulation.now()));
-              session.ifPresent(site.model.endedSessions::add);
-            });
+        .ifSucceeded(done -> {
+          old.ifPresent(id -> site.model.deletedRoles.put(id, simulation.now()));
+          session.ifPresent(site.model.endedSessions::add);
+        });
     simulation
         .command("role:create " + NAME, () -> site.call(Roles.class, RoleCommands::create))
         .ifSucceeded(id -> site.model.role = Optional.of(id));
@@ -92,20 +92,19 @@ record RoleCommands(Simulation simulation, Site site) {
 
   /** Does what {@code backup:restore --all} does for the saved roles. */
   void restore(Map<String, AccessDefinition> saved) {
-    saved.forEach(
-        (id, role) ->
-            simulation
-                .remedy(
-                    "restore the role " + id,
-                    () ->
-                        site.run(
-                            Roles.class,
-                            roles -> {
-                              if (roles.standingOf(id, role) == Roles.Standing.MISSING) {
-                                roles.restore(id, role);
-                              }
-                            }))
-                .require());
+    saved.forEach((id, role) ->
+        simulation
+            .remedy(
+                "restore the role " + id,
+                () ->
+                    site.run(
+                        Roles.class,
+                        roles -> {
+                          if (roles.standingOf(id, role) == Roles.Standing.MISSING) {
+                            roles.restore(id, role);
+                          }
+                        }))
+            .require());
   }
 
   void audit(Server server) {

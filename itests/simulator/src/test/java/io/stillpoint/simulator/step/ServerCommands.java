@@ -105,24 +105,23 @@ record ServerCommands(Simulation simulation, Site site) {
   void dismiss() {
     Server server = site.anyServer();
     idOf(server)
-        .ifSucceeded(
-            id -> {
-              if (simulation.oneIn(2)) {
-                rollOut();
-              }
-              if (simulation.oneIn(2)) {
-                simulation.faults.pause(server);
-              }
-              Reply<?> reply =
-                  simulation.command(
-                      "server:dismiss " + server,
-                      () -> site.call(Servers.class, servers -> servers.dismiss(id)));
-              Violation.require(
-                  !reply.succeeded() || !simulation.faults.struck().isEmpty(),
-                  Violation.Rule.EFFECT,
-                  "%s was dismissed while it ran",
-                  server);
-            });
+        .ifSucceeded(id -> {
+          if (simulation.oneIn(2)) {
+            rollOut();
+          }
+          if (simulation.oneIn(2)) {
+            simulation.faults.pause(server);
+          }
+          Reply<?> reply =
+              simulation.command(
+                  "server:dismiss " + server,
+                  () -> site.call(Servers.class, servers -> servers.dismiss(id)));
+          Violation.require(
+              !reply.succeeded() || !simulation.faults.struck().isEmpty(),
+              Violation.Rule.EFFECT,
+              "%s was dismissed while it ran",
+              server);
+        });
   }
 
   private Reply<String> idOf(Server server) {

@@ -127,17 +127,15 @@ public final class Simulation {
     if (plan.hasInOrder(List.of(Action.FINALIZE_UPGRADE))) {
       new StoredValues(this, target).beginInOriginalFormat();
     }
-    source.ifPresent(
-        site ->
-            new TableCommands(this, site)
-                .createWithData(SOURCE_TABLE, setting -> setting == Setting.STREAM || oneIn(2)));
+    source.ifPresent(site ->
+        new TableCommands(this, site)
+            .createWithData(SOURCE_TABLE, setting -> setting == Setting.STREAM || oneIn(2)));
     if (plan.hasInOrder(List.of(Action.TRANSACT_ACROSS)) && oneIn(2)) {
-      NEIGHBORS.forEach(
-          name ->
-              tables()
-                  .createWithData(
-                      new TableName(TableName.ACCOUNTS.get(0), name),
-                      setting -> setting == Setting.RECOVERY || !oneIn(3)));
+      NEIGHBORS.forEach(name ->
+          tables()
+              .createWithData(
+                  new TableName(TableName.ACCOUNTS.get(0), name),
+                  setting -> setting == Setting.RECOVERY || !oneIn(3)));
     } else {
       names
           .subList(0, random.nextInt(1, 3))
@@ -226,12 +224,11 @@ public final class Simulation {
         table -> table.instances.size() == 1 && !target.model.mayBeTied(table.name),
         table -> tables().swap(table).require());
     pick(target.model.backups)
-        .ifPresent(
-            backup -> {
-              TableName copy = new TableName(backup.account(), "Restored");
-              backups().restore(backup, copy).require();
-              copies.add(copy);
-            });
+        .ifPresent(backup -> {
+          TableName copy = new TableName(backup.account(), "Restored");
+          backups().restore(backup, copy).require();
+          copies.add(copy);
+        });
     settle();
     Violation.require(
         target.model.tables.keySet().containsAll(copies)

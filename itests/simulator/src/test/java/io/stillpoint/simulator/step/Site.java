@@ -62,10 +62,9 @@ final class Site {
                 server
                     .request(account, operation, Bytes.utf8(body.replace('\'', '"')))
                     .map(Site::parse));
-    simulation.debug(
-        () ->
-            "%s: %s %s: %s"
-                .formatted(server, operation, body, reply.succeeded() ? reply.value() : reply));
+    simulation.debug(() ->
+        "%s: %s %s: %s"
+            .formatted(server, operation, body, reply.succeeded() ? reply.value() : reply));
     if (reply.outcome() == Outcome.UNKNOWN) {
       do {
         simulation.sleep(LATE_COMMIT);
@@ -97,14 +96,13 @@ final class Site {
     return send(
         server,
         () ->
-            server.call(
-                services -> {
-                  try {
-                    return Reply.of(command.apply(services.get(service)));
-                  } catch (AdminException e) {
-                    return Reply.failed(Outcome.UNKNOWN, e.getMessage());
-                  }
-                }));
+            server.call(services -> {
+              try {
+                return Reply.of(command.apply(services.get(service)));
+              } catch (AdminException e) {
+                return Reply.failed(Outcome.UNKNOWN, e.getMessage());
+              }
+            }));
   }
 
   /** Like {@link #call}, for a command without a result. */

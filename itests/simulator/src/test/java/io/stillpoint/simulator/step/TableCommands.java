@@ -204,15 +204,14 @@ record TableCommands(Simulation simulation, Site site) {
   Reply<LiveTable> adopt(TableName name, ExpectedItems expected, Map<Setting, Boolean> settings) {
     return new Clients(simulation, site)
         .readAll(name)
-        .map(
-            items -> {
-              simulation.log("%s serves with %d items", name, items.values().size());
-              expected.check(items);
-              LiveTable table = new LiveTable(name, items, simulation.now());
-              table.settings.putAll(settings);
-              site.model.tables.put(name, table);
-              site.model.allTables.add(table);
-              return table;
-            });
+        .map(items -> {
+          simulation.log("%s serves with %d items", name, items.values().size());
+          expected.check(items);
+          LiveTable table = new LiveTable(name, items, simulation.now());
+          table.settings.putAll(settings);
+          site.model.tables.put(name, table);
+          site.model.allTables.add(table);
+          return table;
+        });
   }
 }

@@ -69,10 +69,8 @@ record TriggerCommands(Simulation simulation, Site site) {
     simulation
         .remedy(
             "trigger:delete " + id, () -> site.run(Triggers.class, triggers -> triggers.delete(id)))
-        .ifSucceeded(
-            done ->
-                site.model.deletedTriggers.add(
-                    new Model.DeletedTrigger(id, url, simulation.now())));
+        .ifSucceeded(done ->
+            site.model.deletedTriggers.add(new Model.DeletedTrigger(id, url, simulation.now())));
   }
 
   /** Follows the remedy that a trigger names. */

@@ -159,10 +159,9 @@ final class Connection implements StorageEngine, SnapshotEngine {
     return Stages.recover(
         callAsync(Access.WRITE, deadline, () -> database.commit(batch)),
         failure ->
-            CommitOutcome.of(
-                () -> {
-                  throw failure;
-                }));
+            CommitOutcome.of(() -> {
+              throw failure;
+            }));
   }
 
   @Override

@@ -56,10 +56,9 @@ public final class Container {
 
   public <S> List<S> all(Class<S> type) {
     return ComponentDescription.ALL.stream()
-        .filter(
-            component ->
-                component.services().contains(type.getName())
-                    || component.constructor().getDeclaringClass() == type)
+        .filter(component ->
+            component.services().contains(type.getName())
+                || component.constructor().getDeclaringClass() == type)
         .map(component -> type.cast(instanceOf(component)))
         .toList();
   }
@@ -88,12 +87,11 @@ public final class Container {
 
   /** Tells the components of a PID that their configuration has changed. */
   void reconfigure(String pid) {
-    active.forEach(
-        (component, instance) -> {
-          if (component.configurationPid().equals(pid)) {
-            invoke(component, instance, component.modification().orElseThrow());
-          }
-        });
+    active.forEach((component, instance) -> {
+      if (component.configurationPid().equals(pid)) {
+        invoke(component, instance, component.modification().orElseThrow());
+      }
+    });
   }
 
   /** Deactivates the components, each before those that it uses. */

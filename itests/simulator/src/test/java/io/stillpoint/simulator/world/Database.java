@@ -103,11 +103,9 @@ public final class Database {
   public void replace(String old, String value) {
     Bytes bytes = Bytes.wrap(value.getBytes(StandardCharsets.ISO_8859_1));
     spaces()
-        .forEach(
-            space ->
-                space.replaceAll(
-                    (key, entry) ->
-                        text(entry).equals(old) ? new Entry(key, entry.writeId(), bytes) : entry));
+        .forEach(space ->
+            space.replaceAll((key, entry) ->
+                text(entry).equals(old) ? new Entry(key, entry.writeId(), bytes) : entry));
   }
 
   private Stream<NavigableMap<EntryKey, Entry>> spaces() {

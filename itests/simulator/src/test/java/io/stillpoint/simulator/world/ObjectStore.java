@@ -83,10 +83,8 @@ public final class ObjectStore {
           Access.READ,
           () ->
               store.startingWith(prefix).entrySet().stream()
-                  .map(
-                      object ->
-                          new ReadableStore.StoredObject(
-                              object.getKey(), object.getValue().length()))
+                  .map(object ->
+                      new ReadableStore.StoredObject(object.getKey(), object.getValue().length()))
                   .toList());
     }
 

@@ -167,12 +167,11 @@ public final class Server {
   /** Shuts the server down in order, and waits for that. */
   public void stop() {
     process.resume();
-    call(
-        stopping -> {
-          container = null;
-          stopping.stop();
-          return true;
-        });
+    call(stopping -> {
+      container = null;
+      stopping.stop();
+      return true;
+    });
     process.kill();
   }
 
@@ -184,21 +183,19 @@ public final class Server {
   /** Changes {@code home=} in the running server. */
   public void setHome(String instance) {
     settings.put("home", instance);
-    call(
-        services -> {
-          services.reconfigure(ServerKeys.PID);
-          return true;
-        });
+    call(services -> {
+      services.reconfigure(ServerKeys.PID);
+      return true;
+    });
   }
 
   /** Replaces the backup settings in {@code etc/}, which a running server loads unchecked. */
   public void setBackupFile(Map<String, String> values) {
     backupFile = values;
-    call(
-        services -> {
-          configureBackups();
-          return true;
-        });
+    call(services -> {
+      configureBackups();
+      return true;
+    });
   }
 
   private void configureBackups() {
@@ -264,16 +261,15 @@ public final class Server {
   /** Sends a DynamoDB request as an account's administrator, as {@link #call} does. */
   public Optional<Response> request(String account, String operation, Bytes body) {
     Caller caller = administrators.computeIfAbsent(account, this::createAdministrator);
-    return call(
-        services -> {
-          CompletableFuture<Response> reply = new CompletableFuture<>();
-          services
-              .get(RequestHandler.class)
-              .handle(new Request(caller, operation, body, "request"), reply::complete);
-          Response response = reply.join();
-          response.release();
-          return response;
-        });
+    return call(services -> {
+      CompletableFuture<Response> reply = new CompletableFuture<>();
+      services
+          .get(RequestHandler.class)
+          .handle(new Request(caller, operation, body, "request"), reply::complete);
+      Response response = reply.join();
+      response.release();
+      return response;
+    });
   }
 
   private Caller createAdministrator(String account) {

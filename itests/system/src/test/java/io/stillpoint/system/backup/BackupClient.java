@@ -55,30 +55,26 @@ record BackupClient(DynamoDbClient sdk) {
         Stream.concat(key("g", "r").stream(), key("h", "b").stream())
             .sorted(Comparator.comparing(KeySchemaElement::keyTypeAsString))
             .toList();
-    sdk.createTable(
-        r ->
-            r.tableName(table)
-                .billingMode("PAY_PER_REQUEST")
-                .tableClass("STANDARD_INFREQUENT_ACCESS")
-                .keySchema(key("h", "r"))
-                .attributeDefinitions(
-                    attribute("h", "S"),
-                    attribute("r", "N"),
-                    attribute("g", "S"),
-                    attribute("b", "B"))
-                .localSecondaryIndexes(
-                    LocalSecondaryIndex.builder()
-                        .indexName("local")
-                        .keySchema(key("h", "b"))
-                        .projection(p -> p.projectionType("INCLUDE").nonKeyAttributes("numbers"))
-                        .build())
-                .globalSecondaryIndexes(
-                    keysOnlyIndex(),
-                    GlobalSecondaryIndex.builder()
-                        .indexName("composite")
-                        .keySchema(composite)
-                        .projection(p -> p.projectionType("ALL"))
-                        .build()));
+    sdk.createTable(r ->
+        r.tableName(table)
+            .billingMode("PAY_PER_REQUEST")
+            .tableClass("STANDARD_INFREQUENT_ACCESS")
+            .keySchema(key("h", "r"))
+            .attributeDefinitions(
+                attribute("h", "S"), attribute("r", "N"), attribute("g", "S"), attribute("b", "B"))
+            .localSecondaryIndexes(
+                LocalSecondaryIndex.builder()
+                    .indexName("local")
+                    .keySchema(key("h", "b"))
+                    .projection(p -> p.projectionType("INCLUDE").nonKeyAttributes("numbers"))
+                    .build())
+            .globalSecondaryIndexes(
+                keysOnlyIndex(),
+                GlobalSecondaryIndex.builder()
+                    .indexName("composite")
+                    .keySchema(composite)
+                    .projection(p -> p.projectionType("ALL"))
+                    .build()));
     awaitActive(table);
     IntStream.range(0, ITEMS).forEach(n -> sdk.putItem(r -> r.tableName(table).item(item(n))));
   }
@@ -174,18 +170,15 @@ record BackupClient(DynamoDbClient sdk) {
             Map.of(table.keySchema() + " " + table.tableClassSummary(), checksum(name, null)));
     table
         .localSecondaryIndexes()
-        .forEach(
-            index ->
-                sums.put(
-                    index.keySchema() + " " + index.projection(),
-                    checksum(name, index.indexName())));
+        .forEach(index ->
+            sums.put(
+                index.keySchema() + " " + index.projection(), checksum(name, index.indexName())));
     table
         .globalSecondaryIndexes()
-        .forEach(
-            index ->
-                sums.put(
-                    index.keySchema() + " " + index.projection() + index.indexStatus(),
-                    checksum(name, index.indexName())));
+        .forEach(index ->
+            sums.put(
+                index.keySchema() + " " + index.projection() + index.indexStatus(),
+                checksum(name, index.indexName())));
     return sums;
   }
 

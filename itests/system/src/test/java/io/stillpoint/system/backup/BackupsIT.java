@@ -43,10 +43,9 @@ class BackupsIT {
   static void backUp(DynamoDbClient sdk) {
     BackupClient client = new BackupClient(sdk);
     client.createWithEveryType(TABLE);
-    sdk.updateTimeToLive(
-        r ->
-            r.tableName(TABLE)
-                .timeToLiveSpecification(ttl -> ttl.enabled(true).attributeName("expires")));
+    sdk.updateTimeToLive(r ->
+        r.tableName(TABLE)
+            .timeToLiveSpecification(ttl -> ttl.enabled(true).attributeName("expires")));
     arn = client.backUp(TABLE);
   }
 
@@ -74,16 +73,14 @@ class BackupsIT {
   void appliesOverrides() {
     var units =
         ProvisionedThroughput.builder().readCapacityUnits(3L).writeCapacityUnits(4L).build();
-    sdk.restoreTableFromBackup(
-        r ->
-            r.backupArn(arn)
-                .targetTableName("backup-overrides")
-                .billingModeOverride("PROVISIONED")
-                .provisionedThroughputOverride(units)
-                .localSecondaryIndexOverride(List.of())
-                .globalSecondaryIndexOverride(
-                    BackupClient.keysOnlyIndex()
-                        .copy(index -> index.provisionedThroughput(units))));
+    sdk.restoreTableFromBackup(r ->
+        r.backupArn(arn)
+            .targetTableName("backup-overrides")
+            .billingModeOverride("PROVISIONED")
+            .provisionedThroughputOverride(units)
+            .localSecondaryIndexOverride(List.of())
+            .globalSecondaryIndexOverride(
+                BackupClient.keysOnlyIndex().copy(index -> index.provisionedThroughput(units))));
     client.awaitActive("backup-overrides");
     // A second backup and restore shows that the overridden settings survive a backup.
     client.restore(client.backUp("backup-overrides"), "backup-second");
@@ -131,11 +128,10 @@ class BackupsIT {
         assertThrows(
                 DynamoDbException.class,
                 () ->
-                    sdk.restoreTableFromBackup(
-                        r ->
-                            r.backupArn(arn)
-                                .targetTableName("backup-absent")
-                                .globalSecondaryIndexOverride(newIndex)))
+                    sdk.restoreTableFromBackup(r ->
+                        r.backupArn(arn)
+                            .targetTableName("backup-absent")
+                            .globalSecondaryIndexOverride(newIndex)))
             .getMessage();
     assertTrue(message.contains("Index other does not match"), message);
     assertThrows(ResourceNotFoundException.class, () -> client.describe("backup-absent"));

@@ -78,10 +78,9 @@ class DisasterDrillIT {
       CitiesTable cities = new CitiesTable(sdk, "cities");
       cities.create();
       cities.load(Places.sample(), loaded -> {});
-      sdk.updateContinuousBackups(
-          r ->
-              r.tableName("cities")
-                  .pointInTimeRecoverySpecification(p -> p.pointInTimeRecoveryEnabled(true)));
+      sdk.updateContinuousBackups(r ->
+          r.tableName("cities")
+              .pointInTimeRecoverySpecification(p -> p.pointInTimeRecoveryEnabled(true)));
       expected = new BackupClient(sdk).checksums("cities");
       assertEquals(List.of(), new BackupClient(sdk).awaitListing());
       arn = new BackupClient(sdk).backUp("cities");
@@ -146,30 +145,24 @@ class DisasterDrillIT {
                 .equals("COMPLETED"));
     var attributes =
         table.attributeDefinitions().stream()
-            .filter(
-                attribute ->
-                    table.keySchema().stream()
-                        .anyMatch(key -> key.attributeName().equals(attribute.attributeName())))
+            .filter(attribute ->
+                table.keySchema().stream()
+                    .anyMatch(key -> key.attributeName().equals(attribute.attributeName())))
             .toList();
-    sdk.importTable(
-        r ->
-            r.s3BucketSource(
-                    source ->
-                        source
-                            .s3Bucket("files")
-                            .s3KeyPrefix(
-                                "AWSDynamoDB"
-                                    + export.substring(export.lastIndexOf('/'))
-                                    + "/data/"))
-                .inputFormat("DYNAMODB_JSON")
-                .inputCompressionType("GZIP")
-                .tableCreationParameters(
-                    created ->
-                        created
-                            .tableName("imported")
-                            .billingMode("PAY_PER_REQUEST")
-                            .keySchema(table.keySchema())
-                            .attributeDefinitions(attributes)));
+    sdk.importTable(r ->
+        r.s3BucketSource(source ->
+                source
+                    .s3Bucket("files")
+                    .s3KeyPrefix(
+                        "AWSDynamoDB" + export.substring(export.lastIndexOf('/')) + "/data/"))
+            .inputFormat("DYNAMODB_JSON")
+            .inputCompressionType("GZIP")
+            .tableCreationParameters(created ->
+                created
+                    .tableName("imported")
+                    .billingMode("PAY_PER_REQUEST")
+                    .keySchema(table.keySchema())
+                    .attributeDefinitions(attributes)));
     client.awaitActive("imported");
     assertEquals(client.checksum("cities", null), client.checksum("imported", null));
   }

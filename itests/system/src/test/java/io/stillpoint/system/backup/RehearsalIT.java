@@ -65,10 +65,9 @@ class RehearsalIT {
           DynamoDbClient restored = SharedServer.client(spare.endpoint())) {
         new BackupClient(original).createWithEveryType("Music");
         production.command("backup:create", "Music", "--name", "nightly");
-        original.updateContinuousBackups(
-            r ->
-                r.tableName("Music")
-                    .pointInTimeRecoverySpecification(p -> p.pointInTimeRecoveryEnabled(true)));
+        original.updateContinuousBackups(r ->
+            r.tableName("Music")
+                .pointInTimeRecoverySpecification(p -> p.pointInTimeRecoveryEnabled(true)));
         Waits.untilRestorable(original, "Music", Instant.EPOCH);
         Path states = folder.resolve("buckets/" + S3TestServer.BUCKET + "/store/deployments");
         Waits.until(

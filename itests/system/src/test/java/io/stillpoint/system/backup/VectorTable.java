@@ -69,18 +69,17 @@ final class VectorTable {
     long seed = Long.getLong("stillpoint.seed", System.nanoTime());
     System.out.println("seed " + seed);
     random = new Random(seed);
-    sdk.createTable(
-        t ->
-            t.tableName(name)
-                .billingMode("PAY_PER_REQUEST")
-                .keySchema(KeySchemaElement.builder().attributeName("k").keyType("HASH").build())
-                .attributeDefinitions(
-                    BackupClient.attribute("k", "N"),
-                    BackupClient.attribute("g", "S"),
-                    BackupClient.attribute("s", "N"))
-                .vectorIndexes(
-                    index("COSINE", element("s", "INLINE_FILTER")),
-                    index("EUCLIDEAN", element("g", "HASH"), element("s", "INLINE_FILTER"))));
+    sdk.createTable(t ->
+        t.tableName(name)
+            .billingMode("PAY_PER_REQUEST")
+            .keySchema(KeySchemaElement.builder().attributeName("k").keyType("HASH").build())
+            .attributeDefinitions(
+                BackupClient.attribute("k", "N"),
+                BackupClient.attribute("g", "S"),
+                BackupClient.attribute("s", "N"))
+            .vectorIndexes(
+                index("COSINE", element("s", "INLINE_FILTER")),
+                index("EUCLIDEAN", element("g", "HASH"), element("s", "INLINE_FILTER"))));
     new BackupClient(sdk).awaitActive(name);
     IntStream.range(0, ITEMS).forEach(key -> put(key, random));
   }
@@ -105,29 +104,26 @@ final class VectorTable {
 
   /** Adds the third index, and restores a backup as the table NAME-copy, checking each. */
   void checkBackfillAndRestore() {
-    whileWriting(
-        () -> {
-          sdk.updateTable(
-              t ->
-                  t.tableName(name)
-                      .attributeDefinitions(BackupClient.attribute("s", "N"))
-                      .vectorIndexUpdates(
-                          VectorIndexUpdate.builder()
-                              .create(
-                                  c ->
-                                      c.indexName("DOT_PRODUCT")
-                                          .distanceFunction("DOT_PRODUCT")
-                                          .dimensions((long) DIMENSIONS)
-                                          .vectorAttribute(v -> v.attributeName("v"))
-                                          .searchSchema(element("s", "INLINE_FILTER"))
-                                          .projection(p -> p.projectionType("KEYS_ONLY")))
-                              .build()));
-          Waits.until(
-              "the index is ACTIVE",
-              () ->
-                  sdk.describeTable(t -> t.tableName(name)).table().vectorIndexes().stream()
-                      .allMatch(index -> index.indexStatusAsString().equals("ACTIVE")));
-        });
+    whileWriting(() -> {
+      sdk.updateTable(t ->
+          t.tableName(name)
+              .attributeDefinitions(BackupClient.attribute("s", "N"))
+              .vectorIndexUpdates(
+                  VectorIndexUpdate.builder()
+                      .create(c ->
+                          c.indexName("DOT_PRODUCT")
+                              .distanceFunction("DOT_PRODUCT")
+                              .dimensions((long) DIMENSIONS)
+                              .vectorAttribute(v -> v.attributeName("v"))
+                              .searchSchema(element("s", "INLINE_FILTER"))
+                              .projection(p -> p.projectionType("KEYS_ONLY")))
+                      .build()));
+      Waits.until(
+          "the index is ACTIVE",
+          () ->
+              sdk.describeTable(t -> t.tableName(name)).table().vectorIndexes().stream()
+                  .allMatch(index -> index.indexStatusAsString().equals("ACTIVE")));
+    });
     BackupClient backups = new BackupClient(sdk);
     backups.restore(backups.backUp(name), name + "-copy");
     assertMatchesModel(name + "-copy");
@@ -230,17 +226,15 @@ final class VectorTable {
     Map<String, AttributeValue> values =
         new HashMap<>(Map.of(":a", fromN("3"), ":b", fromN("6"), ":g", fromS("a")));
     values.keySet().removeIf(placeholder -> condition == null || !condition.contains(placeholder));
-    return retry(
-            () ->
-                sdk.searchVectors(
-                    s ->
-                        s.tableName(table)
-                            .indexName(index)
-                            .searchVector(numbers(query))
-                            .topK(limit)
-                            .projectionExpression("k")
-                            .searchConditionExpression(condition)
-                            .expressionAttributeValues(values.isEmpty() ? null : values)))
+    return retry(() ->
+            sdk.searchVectors(s ->
+                s.tableName(table)
+                    .indexName(index)
+                    .searchVector(numbers(query))
+                    .topK(limit)
+                    .projectionExpression("k")
+                    .searchConditionExpression(condition)
+                    .expressionAttributeValues(values.isEmpty() ? null : values)))
         .searchResults();
   }
 

@@ -43,10 +43,9 @@ class VerifyIT {
         DynamoDbClient sdk = SharedServer.client(server.endpoint());
         TableWorkload load = TableWorkload.start(server, "busy", 2)) {
       server.awaitServing("ring");
-      sdk.updateContinuousBackups(
-          r ->
-              r.tableName("busy")
-                  .pointInTimeRecoverySpecification(p -> p.pointInTimeRecoveryEnabled(true)));
+      sdk.updateContinuousBackups(r ->
+          r.tableName("busy")
+              .pointInTimeRecoverySpecification(p -> p.pointInTimeRecoveryEnabled(true)));
       load.awaitAcknowledged();
       AdminClient admin = new AdminClient(server);
       for (List<String> swap :

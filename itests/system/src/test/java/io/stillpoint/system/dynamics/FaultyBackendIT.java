@@ -145,11 +145,10 @@ class FaultyBackendIT {
       List<Future<Long>> calls = new ArrayList<>();
       for (int i = 0; i < 6; i++) {
         calls.add(
-            clients.submit(
-                () -> {
-                  assertEquals(503, status(hanging));
-                  return System.nanoTime();
-                }));
+            clients.submit(() -> {
+              assertEquals(503, status(hanging));
+              return System.nanoTime();
+            }));
       }
       long ended = calls.get(0).get(60, TimeUnit.SECONDS);
       for (Future<Long> one : calls) {
@@ -183,9 +182,8 @@ class FaultyBackendIT {
         () ->
             Thread.getAllStackTraces().values().stream()
                 .flatMap(Stream::of)
-                .anyMatch(
-                    frame ->
-                        frame.getClassName().equals(type) && frame.getMethodName().equals(method)));
+                .anyMatch(frame ->
+                    frame.getClassName().equals(type) && frame.getMethodName().equals(method)));
   }
 
   /** Pressing Ctrl-C or closing the shell interrupts the command's thread. */

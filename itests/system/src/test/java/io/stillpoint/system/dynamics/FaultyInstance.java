@@ -40,17 +40,15 @@ public record FaultyInstance(FelixServer server, DynamoDbClient sdk, String name
 
   /** Creates the table on the installed bundle. */
   FaultyInstance withTable() {
-    sdk.createTable(
-        r ->
-            r.tableName(name)
-                .billingMode(BillingMode.PAY_PER_REQUEST)
-                .keySchema(
-                    KeySchemaElement.builder().attributeName("k").keyType(KeyType.HASH).build())
-                .attributeDefinitions(
-                    AttributeDefinition.builder()
-                        .attributeName("k")
-                        .attributeType(ScalarAttributeType.S)
-                        .build()));
+    sdk.createTable(r ->
+        r.tableName(name)
+            .billingMode(BillingMode.PAY_PER_REQUEST)
+            .keySchema(KeySchemaElement.builder().attributeName("k").keyType(KeyType.HASH).build())
+            .attributeDefinitions(
+                AttributeDefinition.builder()
+                    .attributeName("k")
+                    .attributeType(ScalarAttributeType.S)
+                    .build()));
     try (DynamoDbWaiter waiter =
         DynamoDbWaiter.builder().client(sdk).overrideConfiguration(Waits.fastPolling()).build()) {
       waiter.waitUntilTableExists(r -> r.tableName(name));

@@ -62,12 +62,10 @@ final class HeldSnapshots {
     ServiceHandle snapshots = ServiceHandle.of(context, SNAPSHOTS);
     Predicate<Object> shouldContinue = progress -> true;
     FutureTask<Object> export =
-        new FutureTask<>(
-            () -> {
-              Exports.export(
-                  snapshots, table, folder.resolve("x"), ITEMS_PER_SECOND, shouldContinue);
-              return null;
-            });
+        new FutureTask<>(() -> {
+          Exports.export(snapshots, table, folder.resolve("x"), ITEMS_PER_SECOND, shouldContinue);
+          return null;
+        });
     ServiceHandle engine =
         ServiceHandle.of(context, "io.stillpoint.api.snapshot.SnapshotEngine", instance);
     Object deadline =

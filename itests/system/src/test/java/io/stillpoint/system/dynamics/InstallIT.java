@@ -181,11 +181,10 @@ class InstallIT {
     assertEquals(
         List.of(),
         within.stream()
-            .filter(
-                entry ->
-                    !(entry.outcome() instanceof Outcome.NotApplied not)
-                        || !not.why().startsWith("503")
-                        || !not.why().contains("'second'"))
+            .filter(entry ->
+                !(entry.outcome() instanceof Outcome.NotApplied not)
+                    || !not.why().startsWith("503")
+                    || !not.why().contains("'second'"))
             .limit(5)
             .toList(),
         "[503s that name the instance]");

@@ -139,13 +139,12 @@ final class ProcessResources {
   private static Map<String, Integer> excess(
       Map<String, Integer> before, Map<String, Integer> now) {
     Map<String, Integer> excess = new TreeMap<>();
-    now.forEach(
-        (name, count) -> {
-          int added = count - before.getOrDefault(name, 0);
-          if (added > 0) {
-            excess.put(name, added);
-          }
-        });
+    now.forEach((name, count) -> {
+      int added = count - before.getOrDefault(name, 0);
+      if (added > 0) {
+        excess.put(name, added);
+      }
+    });
     return excess;
   }
 }

@@ -38,15 +38,14 @@ record SnapshotTour(ServerProcess server, DynamoDbClient sdk) {
     show("snapshot:list");
 
     System.out.println("\nA client adds Atlantis, and then deletes the table");
-    sdk.putItem(
-        put ->
-            put.tableName(TABLE)
-                .item(
-                    Map.of(
-                        "country",
-                        AttributeValue.fromS("ZZ"),
-                        "place",
-                        AttributeValue.fromS("Atlantis"))));
+    sdk.putItem(put ->
+        put.tableName(TABLE)
+            .item(
+                Map.of(
+                    "country",
+                    AttributeValue.fromS("ZZ"),
+                    "place",
+                    AttributeValue.fromS("Atlantis"))));
     sdk.deleteTable(delete -> delete.tableName(TABLE));
     Workloads.await("the drop is deferred", () -> !holders().isEmpty());
     show("poller:status");

@@ -69,14 +69,12 @@ class AlertsIT {
     for (String table : List.of("AtHome", "Beside", "Far")) {
       DynamoDbClient sdk = servers.get(0).client();
       SdkTable.create(sdk, table, "h", "r", Workloads.TIMEOUT);
-      sdk.updateContinuousBackups(
-          r ->
-              r.tableName(table)
-                  .pointInTimeRecoverySpecification(s -> s.pointInTimeRecoveryEnabled(true)));
-      sdk.updateTable(
-          r ->
-              r.tableName(table)
-                  .streamSpecification(s -> s.streamEnabled(true).streamViewType("KEYS_ONLY")));
+      sdk.updateContinuousBackups(r ->
+          r.tableName(table)
+              .pointInTimeRecoverySpecification(s -> s.pointInTimeRecoveryEnabled(true)));
+      sdk.updateTable(r ->
+          r.tableName(table)
+              .streamSpecification(s -> s.streamEnabled(true).streamViewType("KEYS_ONLY")));
     }
     Workloads.await(
         "each table has a backup",

@@ -199,17 +199,13 @@ class ConsoleIT {
             .get("token")
             .asText();
     try (DynamoDbClient sdk = SdkClient.connect(server.endpoint(), Workloads.TIMEOUT, 1)) {
-      sdk.createTable(
-          table ->
-              table
-                  .tableName("Orders")
-                  .billingMode("PAY_PER_REQUEST")
-                  .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build())
-                  .attributeDefinitions(
-                      AttributeDefinition.builder()
-                          .attributeName("id")
-                          .attributeType("N")
-                          .build()));
+      sdk.createTable(table ->
+          table
+              .tableName("Orders")
+              .billingMode("PAY_PER_REQUEST")
+              .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build())
+              .attributeDefinitions(
+                  AttributeDefinition.builder().attributeName("id").attributeType("N").build()));
       sdk.waiter()
           .waitUntilTableExists(
               DescribeTableRequest.builder().tableName("Orders").build(), Waits.fastPolling());

@@ -116,7 +116,8 @@ class ConsolePagesIT {
         'VectorIndexes':[{'IndexName':'Similar','VectorAttribute':{'AttributeName':'embedding'},'Dimensions':3,
           'DistanceFunction':'COSINE','Projection':{'ProjectionType':'KEYS_ONLY'}}],
         'StreamSpecification':{'StreamEnabled':true,'StreamViewType':'NEW_IMAGE'},
-        'Tags':[{'Key':'team','Value':'shop'}]""");
+        'Tags':[{'Key':'team','Value':'shop'}]\
+        """);
     awaitActive("Orders");
     for (int i = 100; i < 220; i++) {
       put(

@@ -150,13 +150,12 @@ class ContainerIT {
     try (DynamoDbClient a = first.client(SECRET);
         DynamoDbClient b = second.client(SECRET);
         DynamoDbClient stranger = first.client("another")) {
-      a.createTable(
-          table ->
-              table
-                  .tableName("Music")
-                  .billingMode("PAY_PER_REQUEST")
-                  .attributeDefinitions(key -> key.attributeName("k").attributeType("S"))
-                  .keySchema(key -> key.attributeName("k").keyType("HASH")));
+      a.createTable(table ->
+          table
+              .tableName("Music")
+              .billingMode("PAY_PER_REQUEST")
+              .attributeDefinitions(key -> key.attributeName("k").attributeType("S"))
+              .keySchema(key -> key.attributeName("k").keyType("HASH")));
       a.waiter()
           .waitUntilTableExists(
               table -> table.tableName("Music"),

@@ -58,17 +58,13 @@ class PgBouncerIT {
             FelixServer.start(
                 folder.resolve("server"), "pg", PostgresServers.homeConfig(port, database));
         DynamoDbClient client = SharedServer.client(server.endpoint())) {
-      client.createTable(
-          table ->
-              table
-                  .tableName(TABLE)
-                  .billingMode("PAY_PER_REQUEST")
-                  .keySchema(KeySchemaElement.builder().attributeName("pk").keyType("HASH").build())
-                  .attributeDefinitions(
-                      AttributeDefinition.builder()
-                          .attributeName("pk")
-                          .attributeType("S")
-                          .build()));
+      client.createTable(table ->
+          table
+              .tableName(TABLE)
+              .billingMode("PAY_PER_REQUEST")
+              .keySchema(KeySchemaElement.builder().attributeName("pk").keyType("HASH").build())
+              .attributeDefinitions(
+                  AttributeDefinition.builder().attributeName("pk").attributeType("S").build()));
       client
           .waiter()
           .waitUntilTableExists(
@@ -76,10 +72,9 @@ class PgBouncerIT {
 
       IntStream.range(0, 50)
           .parallel()
-          .forEach(
-              i ->
-                  client.transactWriteItems(
-                      request -> request.transactItems(put("a" + i), put("b" + i))));
+          .forEach(i ->
+              client.transactWriteItems(
+                  request -> request.transactItems(put("a" + i), put("b" + i))));
 
       assertEquals(100, client.scan(scan -> scan.tableName(TABLE)).count());
       assertEquals("stillpoint", schemasWithTables());

@@ -17,10 +17,9 @@ public final class Programs {
   /** Finds a program on the {@code PATH} or in {@code /usr/sbin}, or fails the test. */
   public static Path require(String name, String debianPackage) {
     return find(name)
-        .orElseThrow(
-            () ->
-                new AssertionError(
-                    "Cannot find " + name + ". Install the Debian package " + debianPackage + "."));
+        .orElseThrow(() ->
+            new AssertionError(
+                "Cannot find " + name + ". Install the Debian package " + debianPackage + "."));
   }
 
   /**

@@ -72,27 +72,24 @@ class PromtoolIT {
           ResourceNotFoundException.class,
           () -> sdk.describeTable(request -> request.tableName(TABLE)));
       SdkTable.create(sdk, TABLE, Workloads.TIMEOUT);
-      sdk.updateContinuousBackups(
-          request ->
-              request
-                  .tableName(TABLE)
-                  .pointInTimeRecoverySpecification(
-                      recovery -> recovery.pointInTimeRecoveryEnabled(true)));
-      sdk.updateTable(
-          request ->
-              request
-                  .tableName(TABLE)
-                  .streamSpecification(
-                      stream -> stream.streamEnabled(true).streamViewType("KEYS_ONLY")));
+      sdk.updateContinuousBackups(request ->
+          request
+              .tableName(TABLE)
+              .pointInTimeRecoverySpecification(
+                  recovery -> recovery.pointInTimeRecoveryEnabled(true)));
+      sdk.updateTable(request ->
+          request
+              .tableName(TABLE)
+              .streamSpecification(
+                  stream -> stream.streamEnabled(true).streamViewType("KEYS_ONLY")));
       admin.shell("trigger:create", TABLE, "--url", "http://127.0.0.1:1/");
       admin.shell("backup:create", TABLE);
       admin.shell("table:verify", TABLE);
       SdkTable.create(sdk, "Expiring", Workloads.TIMEOUT);
-      sdk.updateTimeToLive(
-          request ->
-              request
-                  .tableName("Expiring")
-                  .timeToLiveSpecification(ttl -> ttl.enabled(true).attributeName("expires")));
+      sdk.updateTimeToLive(request ->
+          request
+              .tableName("Expiring")
+              .timeToLiveSpecification(ttl -> ttl.enabled(true).attributeName("expires")));
       SdkTable.create(sdk, "Moved", Workloads.TIMEOUT);
       admin.shell("swap:start", "Moved", "--to", "local");
       admin.shell(

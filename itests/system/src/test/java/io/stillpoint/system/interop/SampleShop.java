@@ -20,7 +20,8 @@ final class SampleShop implements AutoCloseable {
        'GlobalSecondaryIndexes':[{'IndexName':'ByCustomer','Projection':{'ProjectionType':'ALL'},
          'KeySchema':[{'AttributeName':'customer','KeyType':'HASH'}]}],
        'StreamSpecification':{'StreamEnabled':true,'StreamViewType':'NEW_AND_OLD_IMAGES'},
-       'Tags':[{'Key':'team','Value':'shop'}]}""";
+       'Tags':[{'Key':'team','Value':'shop'}]}\
+      """;
 
   private final FelixServer server;
   private final AdminClient admin;
@@ -51,7 +52,8 @@ final class SampleShop implements AutoCloseable {
           "PutItem",
           """
           {'TableName':'Orders','Item':{'id':{'S':'order-%d'},'customer':{'S':'Ada'},'total':{'N':'%d.95'},
-           'paid':{'BOOL':true},'note':{'NULL':true},'lines':{'L':[{'M':{'sku':{'S':'A-7'},'count':{'N':'2'}}}]}}}"""
+           'paid':{'BOOL':true},'note':{'NULL':true},'lines':{'L':[{'M':{'sku':{'S':'A-7'},'count':{'N':'2'}}}]}}}\
+          """
               .formatted(i, i));
     }
     call(

@@ -44,17 +44,16 @@ final class AppendingLoad implements AutoCloseable {
 
   static void createTable(ServerProcess server, String name) {
     try (DynamoDbClient sdk = Workloads.connect(server)) {
-      sdk.createTable(
-          table ->
-              table
-                  .tableName(name)
-                  .billingMode("PAY_PER_REQUEST")
-                  .keySchema(
-                      KeySchemaElement.builder().attributeName("id").keyType("HASH").build(),
-                      KeySchemaElement.builder().attributeName("n").keyType("RANGE").build())
-                  .attributeDefinitions(
-                      AttributeDefinition.builder().attributeName("id").attributeType("S").build(),
-                      AttributeDefinition.builder().attributeName("n").attributeType("N").build()));
+      sdk.createTable(table ->
+          table
+              .tableName(name)
+              .billingMode("PAY_PER_REQUEST")
+              .keySchema(
+                  KeySchemaElement.builder().attributeName("id").keyType("HASH").build(),
+                  KeySchemaElement.builder().attributeName("n").keyType("RANGE").build())
+              .attributeDefinitions(
+                  AttributeDefinition.builder().attributeName("id").attributeType("S").build(),
+                  AttributeDefinition.builder().attributeName("n").attributeType("N").build()));
       Waits.until(
           name + " is active",
           () ->
@@ -83,13 +82,12 @@ final class AppendingLoad implements AutoCloseable {
         "the first item is not found");
     assertEquals(
         IntStream.rangeClosed(0, number).mapToObj(this::item).toList(),
-        sdk.query(
-                query ->
-                    query
-                        .tableName(table)
-                        .consistentRead(true)
-                        .keyConditionExpression("id = :id")
-                        .expressionAttributeValues(Map.of(":id", partition)))
+        sdk.query(query ->
+                query
+                    .tableName(table)
+                    .consistentRead(true)
+                    .keyConditionExpression("id = :id")
+                    .expressionAttributeValues(Map.of(":id", partition)))
             .items());
   }
 

@@ -78,15 +78,14 @@ class BackupFaultsIT {
     try (ServerProcess server = ServerProcess.start(data)) {
       importTable(server);
       FutureTask<String> export =
-          new FutureTask<>(
-              () ->
-                  server.shell(
-                      "snapshot:export",
-                      "Music",
-                      outside + "/out",
-                      "--rate",
-                      "10",
-                      "--force-snapshot"));
+          new FutureTask<>(() ->
+              server.shell(
+                  "snapshot:export",
+                  "Music",
+                  outside + "/out",
+                  "--rate",
+                  "10",
+                  "--force-snapshot"));
       new Thread(export).start();
       Workloads.await("the partial file exists", () -> outside.toFile().list().length == 2);
       server.kill();

@@ -126,13 +126,12 @@ class BusyMachineIT {
   }
 
   private void createTable(ServerProcess server, DynamoDbClient sdk) throws Exception {
-    sdk.createTable(
-        r ->
-            r.tableName("Music")
-                .billingMode("PAY_PER_REQUEST")
-                .keySchema(KeySchemaElement.builder().attributeName("k").keyType("HASH").build())
-                .attributeDefinitions(
-                    AttributeDefinition.builder().attributeName("k").attributeType("S").build()));
+    sdk.createTable(r ->
+        r.tableName("Music")
+            .billingMode("PAY_PER_REQUEST")
+            .keySchema(KeySchemaElement.builder().attributeName("k").keyType("HASH").build())
+            .attributeDefinitions(
+                AttributeDefinition.builder().attributeName("k").attributeType("S").build()));
     await(server, "the table's creation", () -> isActive(sdk, "Music"));
     for (int from = 0; from < ITEMS; from += BATCH) {
       Map<String, List<WriteRequest>> remaining =

@@ -65,17 +65,15 @@ class ClonedHomeIT {
     try (DynamoDbClient sdk = Workloads.connect(server)) {
       createTable(sdk, "Far");
       createTable(sdk, "Orders");
-      sdk.updateTable(
-          table ->
-              table
-                  .tableName("Orders")
-                  .streamSpecification(
-                      stream -> stream.streamEnabled(true).streamViewType("NEW_IMAGE")));
-      sdk.updateContinuousBackups(
-          table ->
-              table
-                  .tableName("Orders")
-                  .pointInTimeRecoverySpecification(on -> on.pointInTimeRecoveryEnabled(true)));
+      sdk.updateTable(table ->
+          table
+              .tableName("Orders")
+              .streamSpecification(
+                  stream -> stream.streamEnabled(true).streamViewType("NEW_IMAGE")));
+      sdk.updateContinuousBackups(table ->
+          table
+              .tableName("Orders")
+              .pointInTimeRecoverySpecification(on -> on.pointInTimeRecoveryEnabled(true)));
       Waits.untilRestorable(sdk, "Orders", Instant.now());
     }
     server.command("trigger:create Orders --url " + function.url());
@@ -296,14 +294,13 @@ class ClonedHomeIT {
   }
 
   static void createTable(DynamoDbClient sdk, String name) throws Exception {
-    sdk.createTable(
-        table ->
-            table
-                .tableName(name)
-                .billingMode("PAY_PER_REQUEST")
-                .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build())
-                .attributeDefinitions(
-                    AttributeDefinition.builder().attributeName("id").attributeType("S").build()));
+    sdk.createTable(table ->
+        table
+            .tableName(name)
+            .billingMode("PAY_PER_REQUEST")
+            .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build())
+            .attributeDefinitions(
+                AttributeDefinition.builder().attributeName("id").attributeType("S").build()));
     await(
         name,
         () ->

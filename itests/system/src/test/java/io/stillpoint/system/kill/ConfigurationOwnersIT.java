@@ -111,13 +111,12 @@ class ConfigurationOwnersIT {
 
   @SuppressWarnings("unchecked") // The SDK takes generic varargs.
   private static void createTable(DynamoDbClient client, String name) throws Exception {
-    client.createTable(
-        table ->
-            table
-                .tableName(name)
-                .billingMode("PAY_PER_REQUEST")
-                .attributeDefinitions(key -> key.attributeName("id").attributeType("S"))
-                .keySchema(key -> key.attributeName("id").keyType("HASH")));
+    client.createTable(table ->
+        table
+            .tableName(name)
+            .billingMode("PAY_PER_REQUEST")
+            .attributeDefinitions(key -> key.attributeName("id").attributeType("S"))
+            .keySchema(key -> key.attributeName("id").keyType("HASH")));
     Workloads.await(
         name + " is active",
         () ->

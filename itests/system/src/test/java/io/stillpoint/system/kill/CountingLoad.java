@@ -63,14 +63,13 @@ final class CountingLoad implements AutoCloseable {
   }
 
   static void createTable(DynamoDbClient sdk) throws Exception {
-    sdk.createTable(
-        table ->
-            table
-                .tableName(TABLE)
-                .billingMode("PAY_PER_REQUEST")
-                .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build())
-                .attributeDefinitions(
-                    AttributeDefinition.builder().attributeName("id").attributeType("S").build()));
+    sdk.createTable(table ->
+        table
+            .tableName(TABLE)
+            .billingMode("PAY_PER_REQUEST")
+            .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build())
+            .attributeDefinitions(
+                AttributeDefinition.builder().attributeName("id").attributeType("S").build()));
     Workloads.await(
         "the table",
         () ->
@@ -83,14 +82,13 @@ final class CountingLoad implements AutoCloseable {
   private void count(DynamoDbClient sdk) {
     while (!stopped && Wait.pause(Duration.ofMillis(50))) {
       String count =
-          sdk.updateItem(
-                  update ->
-                      update
-                          .tableName(TABLE)
-                          .key(key)
-                          .updateExpression("ADD n :one")
-                          .expressionAttributeValues(Map.of(":one", AttributeValue.fromN("1")))
-                          .returnValues(ReturnValue.ALL_NEW))
+          sdk.updateItem(update ->
+                  update
+                      .tableName(TABLE)
+                      .key(key)
+                      .updateExpression("ADD n :one")
+                      .expressionAttributeValues(Map.of(":one", AttributeValue.fromN("1")))
+                      .returnValues(ReturnValue.ALL_NEW))
               .attributes()
               .get("n")
               .n();
@@ -111,10 +109,8 @@ final class CountingLoad implements AutoCloseable {
     stopped = true;
     threads.shutdown();
     try {
-      clients.forEach(
-          client ->
-              assertDoesNotThrow(
-                  () -> client.get(Workloads.TIMEOUT.toSeconds(), TimeUnit.SECONDS)));
+      clients.forEach(client ->
+          assertDoesNotThrow(() -> client.get(Workloads.TIMEOUT.toSeconds(), TimeUnit.SECONDS)));
     } finally {
       sdks.forEach(DynamoDbClient::close);
     }

@@ -34,17 +34,12 @@ class DamagedItemIT {
       String url = servers.newDatabase();
       ServerProcess server = servers.start(data, url);
       try (DynamoDbClient sdk = Workloads.connect(server)) {
-        sdk.createTable(
-            r ->
-                r.tableName("Orders")
-                    .billingMode(BillingMode.PAY_PER_REQUEST)
-                    .attributeDefinitions(
-                        AttributeDefinition.builder()
-                            .attributeName("id")
-                            .attributeType("S")
-                            .build())
-                    .keySchema(
-                        KeySchemaElement.builder().attributeName("id").keyType("HASH").build()));
+        sdk.createTable(r ->
+            r.tableName("Orders")
+                .billingMode(BillingMode.PAY_PER_REQUEST)
+                .attributeDefinitions(
+                    AttributeDefinition.builder().attributeName("id").attributeType("S").build())
+                .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build()));
         Waits.until(
             "the table is active",
             () ->

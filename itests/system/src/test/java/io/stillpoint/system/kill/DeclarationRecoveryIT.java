@@ -37,7 +37,8 @@ import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 class DeclarationRecoveryIT {
   private static final String POLICY =
       """
-      {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "*", "Resource": "*"}}""";
+      {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "*", "Resource": "*"}}\
+      """;
 
   @TempDir Path folder;
 
@@ -71,16 +72,14 @@ class DeclarationRecoveryIT {
     admin.shell("setting:set", "place.Orders=extra");
     admin.shell(
         "setting:set", "backup.schedule.nightly.every=1d", "backup.schedule.nightly.keep=14");
-    client.createTable(
-        table ->
-            table
-                .tableName("Orders")
-                .billingMode("PAY_PER_REQUEST")
-                .attributeDefinitions(
-                    AttributeDefinition.builder().attributeName("id").attributeType("S").build())
-                .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build())
-                .streamSpecification(
-                    stream -> stream.streamEnabled(true).streamViewType("NEW_IMAGE")));
+    client.createTable(table ->
+        table
+            .tableName("Orders")
+            .billingMode("PAY_PER_REQUEST")
+            .attributeDefinitions(
+                AttributeDefinition.builder().attributeName("id").attributeType("S").build())
+            .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build())
+            .streamSpecification(stream -> stream.streamEnabled(true).streamViewType("NEW_IMAGE")));
     client
         .waiter()
         .waitUntilTableExists(
@@ -111,12 +110,9 @@ class DeclarationRecoveryIT {
   }
 
   private void put(int number) {
-    client.putItem(
-        put ->
-            put.tableName("Orders")
-                .item(
-                    Map.of(
-                        "id", AttributeValue.fromS("a"), "n", AttributeValue.fromN("" + number))));
+    client.putItem(put ->
+        put.tableName("Orders")
+            .item(Map.of("id", AttributeValue.fromS("a"), "n", AttributeValue.fromN("" + number))));
   }
 
   private String lostKey() {

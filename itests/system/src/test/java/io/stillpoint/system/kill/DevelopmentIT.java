@@ -191,25 +191,23 @@ class DevelopmentIT {
           audit.matches("(?s).*developer[^\n]*DeleteItem[^\n]*done.*") && !audit.contains(DIGITS),
           audit);
 
-      sdk.updateTable(
-          table ->
-              table.tableName("Orders").sseSpecification(encryption -> encryption.enabled(true)));
+      sdk.updateTable(table ->
+          table.tableName("Orders").sseSpecification(encryption -> encryption.enabled(true)));
       server.command("trigger:create Orders --url " + function.url());
       assertTrue(post("dev/reset", Map.of()).has("output"));
       assertEquals(seeded, onlyItem(sdk, "Orders"));
       sdk.executeStatement(update -> update.statement("UPDATE Orders SET n = 5 WHERE id = 'a'"));
       await("the trigger", () -> function.processed.contains(5L));
 
-      sdk.createTable(
-          table ->
-              table
-                  .tableName("Unseeded")
-                  .billingMode("PAY_PER_REQUEST")
-                  .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build())
-                  .attributeDefinitions(
-                      AttributeDefinition.builder().attributeName("id").attributeType("S").build())
-                  .streamSpecification(
-                      stream -> stream.streamEnabled(true).streamViewType("KEYS_ONLY")));
+      sdk.createTable(table ->
+          table
+              .tableName("Unseeded")
+              .billingMode("PAY_PER_REQUEST")
+              .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build())
+              .attributeDefinitions(
+                  AttributeDefinition.builder().attributeName("id").attributeType("S").build())
+              .streamSpecification(
+                  stream -> stream.streamEnabled(true).streamViewType("KEYS_ONLY")));
       server.command("trigger:create Unseeded --url " + function.url() + "; dev:reset");
       server.awaitOutput("(The reset has deleted trigger-.*'Unseeded')");
       server.stop();

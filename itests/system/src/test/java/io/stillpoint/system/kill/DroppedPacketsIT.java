@@ -121,10 +121,9 @@ class DroppedPacketsIT {
       CompletableFuture<Void> puts =
           CompletableFuture.allOf(
               KEYS.stream()
-                  .map(
-                      key ->
-                          CompletableFuture.runAsync(
-                              () -> put(sdk, key), task -> Threads.start("put", task)))
+                  .map(key ->
+                      CompletableFuture.runAsync(
+                          () -> put(sdk, key), task -> Threads.start("put", task)))
                   .toArray(CompletableFuture[]::new));
       Workloads.await("the network is silent", network::isSilent);
       if (hasOpenTransaction.call()) {

@@ -76,10 +76,8 @@ class GenericHomeIT {
                   .all()
                   .stream()
                   .filter(table -> table.startsWith("entries_"))
-                  .forEach(
-                      table ->
-                          CassandraTestServer.session()
-                              .execute("TRUNCATE " + keyspace + "." + table)));
+                  .forEach(table ->
+                      CassandraTestServer.session().execute("TRUNCATE " + keyspace + "." + table)));
     } finally {
       CassandraTestServer.releaseKeyspace(keyspace);
     }
@@ -137,14 +135,12 @@ class GenericHomeIT {
 
   static void createTable(ServerProcess server, String name) {
     try (DynamoDbClient client = Workloads.connect(server)) {
-      client.createTable(
-          t ->
-              t.tableName(name)
-                  .billingMode("PAY_PER_REQUEST")
-                  .attributeDefinitions(
-                      AttributeDefinition.builder().attributeName("k").attributeType("S").build())
-                  .keySchema(
-                      KeySchemaElement.builder().attributeName("k").keyType("HASH").build()));
+      client.createTable(t ->
+          t.tableName(name)
+              .billingMode("PAY_PER_REQUEST")
+              .attributeDefinitions(
+                  AttributeDefinition.builder().attributeName("k").attributeType("S").build())
+              .keySchema(KeySchemaElement.builder().attributeName("k").keyType("HASH").build()));
       client
           .waiter()
           .waitUntilTableExists(

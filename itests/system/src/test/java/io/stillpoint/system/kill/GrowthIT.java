@@ -131,23 +131,20 @@ class GrowthIT {
   }
 
   private void createTable(DynamoDbClient client) {
-    client.createTable(
-        t ->
-            t.tableName("Music")
-                .billingMode("PAY_PER_REQUEST")
-                .attributeDefinitions(
-                    AttributeDefinition.builder().attributeName("k").attributeType("S").build())
-                .keySchema(KeySchemaElement.builder().attributeName("k").keyType("HASH").build())
-                .streamSpecification(
-                    s -> s.streamEnabled(true).streamViewType("NEW_AND_OLD_IMAGES")));
+    client.createTable(t ->
+        t.tableName("Music")
+            .billingMode("PAY_PER_REQUEST")
+            .attributeDefinitions(
+                AttributeDefinition.builder().attributeName("k").attributeType("S").build())
+            .keySchema(KeySchemaElement.builder().attributeName("k").keyType("HASH").build())
+            .streamSpecification(s -> s.streamEnabled(true).streamViewType("NEW_AND_OLD_IMAGES")));
     client
         .waiter()
         .waitUntilTableExists(
             DescribeTableRequest.builder().tableName("Music").build(), Waits.fastPolling());
-    client.updateContinuousBackups(
-        u ->
-            u.tableName("Music")
-                .pointInTimeRecoverySpecification(p -> p.pointInTimeRecoveryEnabled(true)));
+    client.updateContinuousBackups(u ->
+        u.tableName("Music")
+            .pointInTimeRecoverySpecification(p -> p.pointInTimeRecoveryEnabled(true)));
     put(client);
     Waits.untilRestorable(client, "Music", Instant.now());
   }
@@ -160,12 +157,11 @@ class GrowthIT {
   private void moveUnderLoad(ServerProcess server, DynamoDbClient client) throws Exception {
     AtomicBoolean moved = new AtomicBoolean();
     CompletableFuture<Void> load =
-        CompletableFuture.runAsync(
-            () -> {
-              while (!moved.get()) {
-                put(client);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          while (!moved.get()) {
+            put(client);
+          }
+        });
     try {
       server.command("home:move", "--to", "pg");
     } finally {

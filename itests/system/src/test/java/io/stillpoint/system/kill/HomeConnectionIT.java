@@ -64,11 +64,10 @@ class HomeConnectionIT {
     server.stop();
     oldAddress.close();
     FutureTask<Void> start =
-        new FutureTask<>(
-            () -> {
-              server.start();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          server.start();
+          return null;
+        });
     new Thread(start).start();
     server.awaitOutput("(home instance 'pg', which is CONNECTING)");
 

@@ -32,10 +32,8 @@ class KillExpiryIT {
     try (ServerProcess server = ServerProcess.start(data)) {
       try (DynamoDbClient sdk = Workloads.connect(server)) {
         fill(sdk);
-        sdk.updateTimeToLive(
-            r ->
-                r.tableName(TABLE)
-                    .timeToLiveSpecification(t -> t.attributeName("t").enabled(true)));
+        sdk.updateTimeToLive(r ->
+            r.tableName(TABLE).timeToLiveSpecification(t -> t.attributeName("t").enabled(true)));
       }
       for (int goal : List.of(ITEMS * 2 / 3, ITEMS / 3, SURVIVORS)) {
         server.kill();
@@ -56,13 +54,12 @@ class KillExpiryIT {
   }
 
   private void fill(DynamoDbClient sdk) {
-    sdk.createTable(
-        r ->
-            r.tableName(TABLE)
-                .billingMode("PAY_PER_REQUEST")
-                .attributeDefinitions(
-                    AttributeDefinition.builder().attributeName("id").attributeType("N").build())
-                .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build()));
+    sdk.createTable(r ->
+        r.tableName(TABLE)
+            .billingMode("PAY_PER_REQUEST")
+            .attributeDefinitions(
+                AttributeDefinition.builder().attributeName("id").attributeType("N").build())
+            .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build()));
     sdk.waiter()
         .waitUntilTableExists(
             DescribeTableRequest.builder().tableName(TABLE).build(), Waits.fastPolling());
@@ -77,14 +74,13 @@ class KillExpiryIT {
   private WriteRequest put(int id) {
     long expiry = id % 10 == 0 ? now + 3600 : now - id;
     return WriteRequest.builder()
-        .putRequest(
-            r ->
-                r.item(
-                    Map.of(
-                        "id",
-                        AttributeValue.fromN(Integer.toString(id)),
-                        "t",
-                        AttributeValue.fromN(Long.toString(expiry)))))
+        .putRequest(r ->
+            r.item(
+                Map.of(
+                    "id",
+                    AttributeValue.fromN(Integer.toString(id)),
+                    "t",
+                    AttributeValue.fromN(Long.toString(expiry)))))
         .build();
   }
 

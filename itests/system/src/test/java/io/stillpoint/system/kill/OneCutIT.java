@@ -179,29 +179,27 @@ class OneCutIT {
     }
     ServerProcess paused = servers.get(servers.size() - 1);
     Random own = new Random(random.nextLong());
-    repeat(
-        () -> {
-          synchronized (servers) {
-            if (!stopped) {
-              paused.signal("STOP");
-              TimeUnit.MILLISECONDS.sleep(own.nextInt(1_200));
-              paused.signal("CONT");
-            }
-          }
-          return own.nextInt(1_000, 3_000);
-        });
+    repeat(() -> {
+      synchronized (servers) {
+        if (!stopped) {
+          paused.signal("STOP");
+          TimeUnit.MILLISECONDS.sleep(own.nextInt(1_200));
+          paused.signal("CONT");
+        }
+      }
+      return own.nextInt(1_000, 3_000);
+    });
   }
 
   /** Runs a step until the load stops. The step returns the milliseconds to rest after it. */
   private void repeat(Callable<Integer> step) {
     FutureTask<Void> task =
-        new FutureTask<>(
-            () -> {
-              while (!stopped) {
-                TimeUnit.MILLISECONDS.sleep(step.call());
-              }
-              return null;
-            });
+        new FutureTask<>(() -> {
+          while (!stopped) {
+            TimeUnit.MILLISECONDS.sleep(step.call());
+          }
+          return null;
+        });
     tasks.add(task);
     Threads.start("load-" + tasks.size(), task);
   }
@@ -228,13 +226,12 @@ class OneCutIT {
             WorkloadSchema.RANGE,
             fromS("b"));
     return TransactWriteItem.builder()
-        .update(
-            update ->
-                update
-                    .tableName(TABLES.get(table))
-                    .key(key)
-                    .updateExpression("ADD balance :n")
-                    .expressionAttributeValues(Map.of(":n", fromN(Integer.toString(amount)))))
+        .update(update ->
+            update
+                .tableName(TABLES.get(table))
+                .key(key)
+                .updateExpression("ADD balance :n")
+                .expressionAttributeValues(Map.of(":n", fromN(Integer.toString(amount)))))
         .build();
   }
 

@@ -160,11 +160,8 @@ abstract class OneDatabaseScenario {
         "the restore has begun",
         () -> hasRestoredTable(sdk),
         () ->
-            sdk.restoreTableToPointInTime(
-                r ->
-                    r.sourceTableName(TABLE)
-                        .targetTableName(RESTORED)
-                        .useLatestRestorableTime(true)));
+            sdk.restoreTableToPointInTime(r ->
+                r.sourceTableName(TABLE).targetTableName(RESTORED).useLatestRestorableTime(true)));
     steps.ensure(
         "the index is added",
         () -> indexStatus(sdk) != null,

@@ -87,13 +87,12 @@ public final class OnlineIndex {
       AttributeDefinition attribute,
       GlobalSecondaryIndexUpdate change) {
     try (DynamoDbClient sdk = Workloads.connect(server)) {
-      sdk.updateTable(
-          u -> {
-            u.tableName(table.name()).globalSecondaryIndexUpdates(change);
-            if (attribute != null) {
-              u.attributeDefinitions(attribute);
-            }
-          });
+      sdk.updateTable(u -> {
+        u.tableName(table.name()).globalSecondaryIndexUpdates(change);
+        if (attribute != null) {
+          u.attributeDefinitions(attribute);
+        }
+      });
     }
   }
 

@@ -207,14 +207,13 @@ class ProbationIT {
 
   private static void increment(DynamoDbClient sdk, String condition) {
     try {
-      sdk.updateItem(
-          update ->
-              update
-                  .tableName(CountingLoad.TABLE)
-                  .key(Map.of("id", AttributeValue.fromS("contested")))
-                  .conditionExpression(condition)
-                  .updateExpression("ADD n :one")
-                  .expressionAttributeValues(Map.of(":one", AttributeValue.fromN("1"))));
+      sdk.updateItem(update ->
+          update
+              .tableName(CountingLoad.TABLE)
+              .key(Map.of("id", AttributeValue.fromS("contested")))
+              .conditionExpression(condition)
+              .updateExpression("ADD n :one")
+              .expressionAttributeValues(Map.of(":one", AttributeValue.fromN("1"))));
     } catch (SdkException expected) {
       // The tests are about what the server makes of these failures.
     }

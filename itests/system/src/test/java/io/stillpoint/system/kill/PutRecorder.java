@@ -79,15 +79,14 @@ final class PutRecorder {
       List<Future<Boolean>> threads = new ArrayList<>();
       for (int t = 0; t < THREADS; t++) {
         threads.add(
-            pool.submit(
-                () -> {
-                  for (int i = 0; i < limit; i++) {
-                    if (!tryPut()) {
-                      return true;
-                    }
-                  }
-                  return false;
-                }));
+            pool.submit(() -> {
+              for (int i = 0; i < limit; i++) {
+                if (!tryPut()) {
+                  return true;
+                }
+              }
+              return false;
+            }));
       }
       for (Future<Boolean> thread : threads) {
         assertTrue(

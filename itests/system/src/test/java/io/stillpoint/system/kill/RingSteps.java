@@ -50,11 +50,10 @@ final class RingSteps {
         () -> {
           TableDescription table = sdk.describeTable(d -> d.tableName(name)).table();
           if (table.latestStreamArn() == null) {
-            sdk.updateTable(
-                u ->
-                    u.tableName(name)
-                        .streamSpecification(
-                            s -> s.streamEnabled(true).streamViewType("NEW_AND_OLD_IMAGES")));
+            sdk.updateTable(u ->
+                u.tableName(name)
+                    .streamSpecification(
+                        s -> s.streamEnabled(true).streamViewType("NEW_AND_OLD_IMAGES")));
           }
           return table.latestStreamArn() != null && table.tableStatus() == TableStatus.ACTIVE;
         });
@@ -68,15 +67,13 @@ final class RingSteps {
         sdk,
         name,
         () ->
-            sdk.createTable(
-                c ->
-                    c.tableName(name)
-                        .billingMode(BillingMode.PAY_PER_REQUEST)
-                        .attributeDefinitions(
-                            string(WorkloadSchema.HASH), string(WorkloadSchema.RANGE))
-                        .keySchema(
-                            key(WorkloadSchema.HASH, KeyType.HASH),
-                            key(WorkloadSchema.RANGE, KeyType.RANGE))));
+            sdk.createTable(c ->
+                c.tableName(name)
+                    .billingMode(BillingMode.PAY_PER_REQUEST)
+                    .attributeDefinitions(string(WorkloadSchema.HASH), string(WorkloadSchema.RANGE))
+                    .keySchema(
+                        key(WorkloadSchema.HASH, KeyType.HASH),
+                        key(WorkloadSchema.RANGE, KeyType.RANGE))));
   }
 
   private static AttributeDefinition string(String name) {
@@ -105,11 +102,9 @@ final class RingSteps {
     retry(
         "recovery is set",
         () ->
-            sdk.updateContinuousBackups(
-                u ->
-                    u.tableName(table)
-                        .pointInTimeRecoverySpecification(
-                            s -> s.pointInTimeRecoveryEnabled(enabled))));
+            sdk.updateContinuousBackups(u ->
+                u.tableName(table)
+                    .pointInTimeRecoverySpecification(s -> s.pointInTimeRecoveryEnabled(enabled))));
   }
 
   List<Record> readStream(DynamoDbClient sdk, String table) throws Exception {
@@ -172,13 +167,12 @@ final class RingSteps {
         sdk,
         target,
         () ->
-            sdk.restoreTableToPointInTime(
-                r ->
-                    r.sourceTableName(table)
-                        .targetTableName(target)
-                        .useLatestRestorableTime(true)
-                        .globalSecondaryIndexOverride(List.of())
-                        .localSecondaryIndexOverride(List.of())));
+            sdk.restoreTableToPointInTime(r ->
+                r.sourceTableName(table)
+                    .targetTableName(target)
+                    .useLatestRestorableTime(true)
+                    .globalSecondaryIndexOverride(List.of())
+                    .localSecondaryIndexOverride(List.of())));
     return scan(sdk, target);
   }
 
@@ -205,12 +199,11 @@ final class RingSteps {
         sdk,
         target,
         () ->
-            sdk.restoreTableFromBackup(
-                r ->
-                    r.backupArn(arn)
-                        .targetTableName(target)
-                        .globalSecondaryIndexOverride(List.of())
-                        .localSecondaryIndexOverride(List.of())));
+            sdk.restoreTableFromBackup(r ->
+                r.backupArn(arn)
+                    .targetTableName(target)
+                    .globalSecondaryIndexOverride(List.of())
+                    .localSecondaryIndexOverride(List.of())));
     return scan(sdk, target);
   }
 

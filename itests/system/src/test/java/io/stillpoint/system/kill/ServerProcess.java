@@ -166,17 +166,16 @@ public final class ServerProcess implements AutoCloseable {
           .map(folder -> folder.resolve("faketime/libfaketimeMT.so.1"))
           .filter(Files::exists)
           .findFirst()
-          .map(
-              library ->
-                  Map.of(
-                      "LD_PRELOAD",
-                      library.toString(),
-                      "FAKETIME",
-                      offset,
-                      "FAKETIME_DONT_FAKE_MONOTONIC",
-                      "1",
-                      "FAKETIME_FORCE_MONOTONIC_FIX",
-                      "0"))
+          .map(library ->
+              Map.of(
+                  "LD_PRELOAD",
+                  library.toString(),
+                  "FAKETIME",
+                  offset,
+                  "FAKETIME_DONT_FAKE_MONOTONIC",
+                  "1",
+                  "FAKETIME_FORCE_MONOTONIC_FIX",
+                  "0"))
           .orElse(Map.of());
     }
   }

@@ -202,11 +202,10 @@ class SmallHeapIT {
       int client = c;
       String body =
           IntStream.range(0, 25)
-              .mapToObj(
-                  i ->
-                      "{\"PutRequest\":{\"Item\":"
-                          + item("b" + client + "-" + i, TEXT.substring(0, 360_000))
-                          + "}}")
+              .mapToObj(i ->
+                  "{\"PutRequest\":{\"Item\":"
+                      + item("b" + client + "-" + i, TEXT.substring(0, 360_000))
+                      + "}}")
               .collect(Collectors.joining(",", "{\"RequestItems\":{\"big\":[", "]}}"));
       clients.add(sender(2, "BatchWriteItem", body));
     }
@@ -221,20 +220,18 @@ class SmallHeapIT {
     List<NonReadingClient> nonReading = new ArrayList<>();
     long before = memoryEvictions();
     Future<?> eviction =
-        THREADS.submit(
-            () -> {
-              Workloads.await("the server disconnects a client", () -> memoryEvictions() > before);
-              return null;
-            });
+        THREADS.submit(() -> {
+          Workloads.await("the server disconnects a client", () -> memoryEvictions() > before);
+          return null;
+        });
     for (int c = 0; c < 40; c++) {
       NonReadingClient client = new NonReadingClient(server.endpoint());
       nonReading.add(client);
-      clients.add(
-          () -> {
-            client.send(64, "BatchGetItem", getAll());
-            eviction.get();
-            return client.statuses();
-          });
+      clients.add(() -> {
+        client.send(64, "BatchGetItem", getAll());
+        eviction.get();
+        return client.statuses();
+      });
     }
     try {
       overload(clients);

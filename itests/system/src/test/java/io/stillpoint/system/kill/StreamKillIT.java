@@ -34,10 +34,9 @@ class StreamKillIT {
       scenario.start(folder);
       scenario
           .client()
-          .updateContinuousBackups(
-              u ->
-                  u.tableName(TABLE)
-                      .pointInTimeRecoverySpecification(s -> s.pointInTimeRecoveryEnabled(true)));
+          .updateContinuousBackups(u ->
+              u.tableName(TABLE)
+                  .pointInTimeRecoverySpecification(s -> s.pointInTimeRecoveryEnabled(true)));
       Waits.untilRestorable(scenario.client(), TABLE, Instant.EPOCH);
       beforeWrites = Instant.now();
       try (StreamConsumer consumer = new StreamConsumer(scenario.client(), TABLE)) {
@@ -84,10 +83,9 @@ class StreamKillIT {
 
   private void assertExportableAfterOutageOfStore(
       ServerProcess server, DynamoDbClient client, long items) throws Exception {
-    client.updateContinuousBackups(
-        u ->
-            u.tableName(TABLE)
-                .pointInTimeRecoverySpecification(s -> s.pointInTimeRecoveryEnabled(true)));
+    client.updateContinuousBackups(u ->
+        u.tableName(TABLE)
+            .pointInTimeRecoverySpecification(s -> s.pointInTimeRecoveryEnabled(true)));
     // Right after a pass, so that no write to the store recreates its directory.
     Waits.untilRestorable(client, TABLE, Instant.now().plusSeconds(1));
     Files.move(folder.resolve("store"), folder.resolve("unmounted"));
@@ -119,12 +117,11 @@ class StreamKillIT {
 
   private static Set<Map<String, AttributeValue>> restore(
       DynamoDbClient client, String target, Instant time) {
-    client.restoreTableToPointInTime(
-        r ->
-            r.sourceTableName(TABLE)
-                .targetTableName(target)
-                .restoreDateTime(time)
-                .useLatestRestorableTime(time == null));
+    client.restoreTableToPointInTime(r ->
+        r.sourceTableName(TABLE)
+            .targetTableName(target)
+            .restoreDateTime(time)
+            .useLatestRestorableTime(time == null));
     StreamScenario.awaitActive(client, target);
     return Set.copyOf(client.scan(s -> s.tableName(target)).items());
   }

@@ -68,21 +68,14 @@ public final class StreamScenario implements AutoCloseable {
 
   public void createTable(String name) {
     client()
-        .createTable(
-            c ->
-                c.tableName(name)
-                    .billingMode("PAY_PER_REQUEST")
-                    .attributeDefinitions(
-                        AttributeDefinition.builder()
-                            .attributeName("pk")
-                            .attributeType("S")
-                            .build())
-                    .keySchema(
-                        KeySchemaElement.builder().attributeName("pk").keyType("HASH").build())
-                    .streamSpecification(
-                        s ->
-                            s.streamEnabled(true)
-                                .streamViewType(StreamViewType.NEW_AND_OLD_IMAGES)));
+        .createTable(c ->
+            c.tableName(name)
+                .billingMode("PAY_PER_REQUEST")
+                .attributeDefinitions(
+                    AttributeDefinition.builder().attributeName("pk").attributeType("S").build())
+                .keySchema(KeySchemaElement.builder().attributeName("pk").keyType("HASH").build())
+                .streamSpecification(
+                    s -> s.streamEnabled(true).streamViewType(StreamViewType.NEW_AND_OLD_IMAGES)));
     awaitActive(client(), name);
   }
 

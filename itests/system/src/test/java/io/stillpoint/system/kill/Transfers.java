@@ -81,19 +81,18 @@ final class Transfers implements AutoCloseable {
     while (!stopped) {
       List<Key> keys = accounts(random.nextInt(BANKS));
       audit(keys)
-          .ifPresent(
-              images -> {
-                int from = random.nextInt(ACCOUNTS);
-                int to = (from + 1) % ACCOUNTS;
-                long amount = random.nextInt(1, 100);
-                List<Write> writes =
-                    List.of(
-                        credit(keys.get(from), images.get(from), -amount),
-                        credit(keys.get(to), images.get(to), amount));
-                if (execute(new Transaction(writes)) instanceof Outcome.Ok) {
-                  committed.incrementAndGet();
-                }
-              });
+          .ifPresent(images -> {
+            int from = random.nextInt(ACCOUNTS);
+            int to = (from + 1) % ACCOUNTS;
+            long amount = random.nextInt(1, 100);
+            List<Write> writes =
+                List.of(
+                    credit(keys.get(from), images.get(from), -amount),
+                    credit(keys.get(to), images.get(to), amount));
+            if (execute(new Transaction(writes)) instanceof Outcome.Ok) {
+              committed.incrementAndGet();
+            }
+          });
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(throttled ? 2_000 : 50));
     }
   }

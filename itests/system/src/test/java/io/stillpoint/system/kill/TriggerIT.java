@@ -110,11 +110,10 @@ class TriggerIT {
       assertEquals(
           List.of("3"),
           letters.stream()
-              .map(
-                  item ->
-                      AdminClient.parse(item.get("event").s())
-                          .at("/Records/0/dynamodb/NewImage/n/N")
-                          .asText())
+              .map(item ->
+                  AdminClient.parse(item.get("event").s())
+                      .at("/Records/0/dynamodb/NewImage/n/N")
+                      .asText())
               .toList());
     }
   }

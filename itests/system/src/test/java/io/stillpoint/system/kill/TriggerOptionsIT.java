@@ -297,15 +297,13 @@ class TriggerOptionsIT {
 
   @SuppressWarnings("unchecked") // The SDK's builders take generic varargs.
   private static void createTable(String name) {
-    sdk.createTable(
-        table ->
-            table
-                .tableName(name)
-                .billingMode("PAY_PER_REQUEST")
-                .attributeDefinitions(id -> id.attributeName("id").attributeType("S"))
-                .keySchema(id -> id.attributeName("id").keyType("HASH"))
-                .streamSpecification(
-                    stream -> stream.streamEnabled(true).streamViewType("NEW_IMAGE")));
+    sdk.createTable(table ->
+        table
+            .tableName(name)
+            .billingMode("PAY_PER_REQUEST")
+            .attributeDefinitions(id -> id.attributeName("id").attributeType("S"))
+            .keySchema(id -> id.attributeName("id").keyType("HASH"))
+            .streamSpecification(stream -> stream.streamEnabled(true).streamViewType("NEW_IMAGE")));
   }
 
   private static void put(String table, String key, int value) {

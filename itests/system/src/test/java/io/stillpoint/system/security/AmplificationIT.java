@@ -317,15 +317,14 @@ class AmplificationIT {
                 table
                     + "'KeyConditionExpression':'k = :k','FilterExpression':'size(t) > g','ProjectionExpression':'g','ExpressionAttributeValues':{':k':{'N':'1'}}}");
     while (Wait.pause(Duration.ofMillis(200))) {
-      requests.forEach(
-          (operation, body) -> {
-            try {
-              String response = send(key, operation, body);
-              assertTrue(!response.contains("__type"), response);
-            } catch (AssertionError e) {
-              NEIGHBOR_FAILURES.add(operation + ": " + e.getMessage());
-            }
-          });
+      requests.forEach((operation, body) -> {
+        try {
+          String response = send(key, operation, body);
+          assertTrue(!response.contains("__type"), response);
+        } catch (AssertionError e) {
+          NEIGHBOR_FAILURES.add(operation + ": " + e.getMessage());
+        }
+      });
     }
   }
 

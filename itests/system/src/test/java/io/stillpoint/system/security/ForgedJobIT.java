@@ -27,7 +27,8 @@ class ForgedJobIT {
       SELECT 'backup/' || ?, queue,
         CAST(json_set(CAST(payload AS TEXT), '$.kind', 'DELETE', '$.parameters.FOLDER', ?) AS BLOB),
         'READY', 0, '', 0, 0, '', x'', 0, x''
-      FROM jobs WHERE queue = 'backup' ORDER BY sequence LIMIT 1""";
+      FROM jobs WHERE queue = 'backup' ORDER BY sequence LIMIT 1\
+      """;
 
   @TempDir Path data;
   @TempDir Path outside;

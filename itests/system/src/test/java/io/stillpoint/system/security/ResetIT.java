@@ -229,14 +229,12 @@ class ResetIT {
     try {
       List<Future<?>> resets = new ArrayList<>();
       IntStream.range(0, 12)
-          .forEach(
-              i ->
-                  resets.add(
-                      threads.submit(
-                          () -> {
-                            String messages = reset();
-                            assertTrue(messages.contains("Loaded 1 item"), messages);
-                          })));
+          .forEach(i ->
+              resets.add(
+                  threads.submit(() -> {
+                    String messages = reset();
+                    assertTrue(messages.contains("Loaded 1 item"), messages);
+                  })));
       for (Future<?> reset : resets) {
         while (!reset.isDone()) {
           client.run();
@@ -281,10 +279,9 @@ class ResetIT {
                 "key:create admin --json; key:create writer --json --role=read-write; key:create some --json --tables=Orders; key:create stranger --json --account=111111111111")
             .lines()
             .map(ResetIT::parse)
-            .map(
-                key ->
-                    AwsCredentialsIdentity.create(
-                        key.get("accessKeyId").asText(), key.get("secretAccessKey").asText()))
+            .map(key ->
+                AwsCredentialsIdentity.create(
+                    key.get("accessKeyId").asText(), key.get("secretAccessKey").asText()))
             .toList();
     AwsCredentialsIdentity admin = keys.get(0);
     assertEquals("MissingAuthenticationToken", resetRequest().outcome());

@@ -99,20 +99,19 @@ class SecurityIT {
     }
     return server.targets.keySet().stream()
         .flatMap(operation -> samples.getOrDefault(operation, List.of()).stream())
-        .map(
-            sample ->
-                DynamicTest.dynamicTest(
-                    sample.operation() + " " + sample.body(),
-                    () -> {
-                      ApiRequest request = server.request(sample.operation(), sample.body());
-                      assertAuthenticates(request);
-                      if (sample.namesResource()) {
-                        assertGuardsResource(sample, request);
-                      } else {
-                        assertFiltersResponse(request);
-                      }
-                      assertRequiresRole(sample, request);
-                    }));
+        .map(sample ->
+            DynamicTest.dynamicTest(
+                sample.operation() + " " + sample.body(),
+                () -> {
+                  ApiRequest request = server.request(sample.operation(), sample.body());
+                  assertAuthenticates(request);
+                  if (sample.namesResource()) {
+                    assertGuardsResource(sample, request);
+                  } else {
+                    assertFiltersResponse(request);
+                  }
+                  assertRequiresRole(sample, request);
+                }));
   }
 
   /** Waits for a line of the audit trail that has all the given fields. */
@@ -282,10 +281,9 @@ class SecurityIT {
     ApiRequest request =
         server
             .request("ListTables", "{}")
-            .with(
-                head ->
-                    head.putRawQueryParameter("a", List.of("z *~+/", "b"))
-                        .putRawQueryParameter("a-b", ""));
+            .with(head ->
+                head.putRawQueryParameter("a", List.of("z *~+/", "b"))
+                    .putRawQueryParameter("a-b", ""));
     assertEquals("OK", request.presigned(key("owner"), 50).outcome());
     assertEquals(INVALID, request.presigned(key("owner"), 0).withBody("{ }").outcome());
     ApiRequest expired = request.presigned(key("owner"), 61);
@@ -383,11 +381,10 @@ class SecurityIT {
               Context.ModifyHttpRequest context, ExecutionAttributes attributes) {
             return context
                 .httpRequest()
-                .copy(
-                    head ->
-                        head.putHeader("Accept-Encoding", "gzip")
-                            .putHeader("Content-Encoding", "gzip")
-                            .putHeader("Content-Length", "" + gzip(context).length));
+                .copy(head ->
+                    head.putHeader("Accept-Encoding", "gzip")
+                        .putHeader("Content-Encoding", "gzip")
+                        .putHeader("Content-Length", "" + gzip(context).length));
           }
 
           @Override

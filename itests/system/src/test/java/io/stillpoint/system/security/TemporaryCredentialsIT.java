@@ -51,7 +51,8 @@ class TemporaryCredentialsIT {
   private static final String POLICY =
       """
       {"Version":"2012-10-17","Statement":{"Effect":"Allow","Action":"dynamodb:DescribeTable",
-       "Resource":"arn:aws:dynamodb:*:*:table/${aws:PrincipalTag/tenant}"}}""";
+       "Resource":"arn:aws:dynamodb:*:*:table/${aws:PrincipalTag/tenant}"}}\
+      """;
   private static final String TRUST =
       """
       {"Version":"2012-10-17","Statement":[
@@ -59,7 +60,8 @@ class TemporaryCredentialsIT {
         "Principal":{"AWS":"arn:aws:iam::000000000000:user/app"}},
        {"Effect":"Allow","Action":"sts:AssumeRoleWithWebIdentity",
         "Principal":{"Federated":"arn:aws:iam::000000000000:oidc-provider/idp.test"},
-        "Condition":{"StringEquals":{"idp.test:sub":"pod-7"}}}]}""";
+        "Condition":{"StringEquals":{"idp.test:sub":"pod-7"}}}]}\
+      """;
 
   /** No table exists, so this is the outcome of a request that is allowed. */
   private static final String ALLOWED = "ResourceNotFound";
@@ -131,17 +133,16 @@ class TemporaryCredentialsIT {
             // Every session is due for renewal at once.
             .staleTime(Duration.ofHours(1))
             .prefetchTime(Duration.ofHours(1))
-            .refreshRequest(
-                request ->
-                    request
-                        .roleArn(IAM + "role/shop")
-                        .roleSessionName("ada")
-                        .policy(POLICY)
-                        .tags(
-                            software.amazon.awssdk.services.sts.model.Tag.builder()
-                                .key("tenant")
-                                .value("acme")
-                                .build()))
+            .refreshRequest(request ->
+                request
+                    .roleArn(IAM + "role/shop")
+                    .roleSessionName("ada")
+                    .policy(POLICY)
+                    .tags(
+                        software.amazon.awssdk.services.sts.model.Tag.builder()
+                            .key("tenant")
+                            .value("acme")
+                            .build()))
             .build()) {
       AwsCredentials session = provider.resolveCredentials();
       await(ALLOWED, describe("acme").signed(session));
@@ -170,9 +171,8 @@ class TemporaryCredentialsIT {
       await(ALLOWED, describe("common").signed(session));
       assertEquals(
           "arn:aws:sts::000000000000:assumed-role/shop/web",
-          sts.getCallerIdentity(
-                  request ->
-                      request.overrideConfiguration(call -> call.credentialsProvider(provider)))
+          sts.getCallerIdentity(request ->
+                  request.overrideConfiguration(call -> call.credentialsProvider(provider)))
               .arn());
 
       String logs = log("audit-data") + log("audit") + log("stillpoint");
@@ -189,12 +189,11 @@ class TemporaryCredentialsIT {
     assertThrows(
         InvalidIdentityTokenException.class,
         () ->
-            sts.assumeRoleWithWebIdentity(
-                request ->
-                    request
-                        .roleArn(IAM + "role/shop")
-                        .roleSessionName("web")
-                        .webIdentityToken("x".repeat(20_000))));
+            sts.assumeRoleWithWebIdentity(request ->
+                request
+                    .roleArn(IAM + "role/shop")
+                    .roleSessionName("web")
+                    .webIdentityToken("x".repeat(20_000))));
     StsException denial =
         assertThrows(
             StsException.class,
@@ -206,9 +205,8 @@ class TemporaryCredentialsIT {
     assertTrue(
         log("audit")
             .lines()
-            .anyMatch(
-                line ->
-                    line.contains(denial.requestId()) && line.contains("the role does not exist")),
+            .anyMatch(line ->
+                line.contains(denial.requestId()) && line.contains("the role does not exist")),
         log("audit"));
   }
 

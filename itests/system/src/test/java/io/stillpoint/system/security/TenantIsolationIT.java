@@ -40,12 +40,14 @@ class TenantIsolationIT {
   private static final String NO_WHOLE_ITEMS =
       """
       'StringEqualsIfExists':{'dynamodb:Select':'SPECIFIC_ATTRIBUTES',
-                              'dynamodb:ReturnValues':['NONE','UPDATED_OLD','UPDATED_NEW']}""";
+                              'dynamodb:ReturnValues':['NONE','UPDATED_OLD','UPDATED_NEW']}\
+      """;
   private static final String OWN_ITEM = "'TableName':'$SHOP','Key':{'h':$OWN,'r':{'N':'1'}}";
   private static final String OWN_QUERY =
       """
       'TableName':'$SHOP','KeyConditionExpression':'h = :h','ExpressionAttributeValues':{':h':$OWN},
-      'ProjectionExpression':'note'""";
+      'ProjectionExpression':'note'\
+      """;
 
   @TempDir static Path data;
   private static SecuredServer server;
@@ -75,7 +77,8 @@ class TenantIsolationIT {
     String policy =
         """
         {'Version':'2012-10-17',
-         'Statement':{'Effect':'Allow','Action':'dynamodb:*','Resource':'*','Condition':{%s}}}"""
+         'Statement':{'Effect':'Allow','Action':'dynamodb:*','Resource':'*','Condition':{%s}}}\
+        """
             .formatted(String.join(",", conditions));
     Path file = Files.writeString(data.resolve(name + ".json"), policy.replace('\'', '"'));
     String account = "--account=" + SecuredServer.ACCOUNT;
@@ -105,11 +108,10 @@ class TenantIsolationIT {
   @TestFactory
   Stream<DynamicTest> allowsRequestsAndDeniesTheirHostileVariants() throws IOException {
     return AttackTemplate.load().stream()
-        .map(
-            template ->
-                DynamicTest.dynamicTest(
-                    template.operation() + " " + template.legitimate(),
-                    () -> tables.forEach(table -> attack(table, template))));
+        .map(template ->
+            DynamicTest.dynamicTest(
+                template.operation() + " " + template.legitimate(),
+                () -> tables.forEach(table -> attack(table, template))));
   }
 
   @Test
@@ -224,8 +226,9 @@ class TenantIsolationIT {
 
   private static String deleteWithToken(String token, String tenant) {
     return """
-        {'ClientRequestToken':'%s',
-         'TransactItems':[{'Delete':{'TableName':'$SHOP','Key':{'h':%s,'r':{'N':'1'}}}}]}"""
+    {'ClientRequestToken':'%s',
+     'TransactItems':[{'Delete':{'TableName':'$SHOP','Key':{'h':%s,'r':{'N':'1'}}}}]}\
+    """
         .formatted(token, tenant);
   }
 

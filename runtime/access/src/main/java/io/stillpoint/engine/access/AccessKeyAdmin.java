@@ -79,11 +79,10 @@ public final class AccessKeyAdmin implements AccessKeys {
             .known()
             .content()
             .accessId(subject)
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        "'%s' is not a role. Use read-only, read-write, admin or one of this account in role:list."
-                            .formatted(key.role())));
+            .orElseThrow(() ->
+                new AdminException(
+                    "'%s' is not a role. Use read-only, read-write, admin or one of this account in role:list."
+                        .formatted(key.role())));
     if (!key.tables().isEmpty()) {
       throw new AdminException(
           "--tables applies only to the built-in roles. Name the tables in the role's policy.");
@@ -104,11 +103,10 @@ public final class AccessKeyAdmin implements AccessKeys {
   private boolean hasAssumableRole(String account) {
     return refreshedRecords().allVersions().stream()
         .flatMap(record -> record.access().values().stream())
-        .anyMatch(
-            each ->
-                each instanceof RoleDefinition role
-                    && role.account().equals(account)
-                    && role.trust().isPresent());
+        .anyMatch(each ->
+            each instanceof RoleDefinition role
+                && role.account().equals(account)
+                && role.trust().isPresent());
   }
 
   private DeploymentStore refreshedRecords() {
@@ -136,10 +134,9 @@ public final class AccessKeyAdmin implements AccessKeys {
   public Summary revoke(String nameOrId) {
     return AdminErrors.translate(STATUS_COMMAND, () -> ring.revoke(nameOrId))
         .map(this::summarize)
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    "There is no key '" + nameOrId + "'. Run key:list to see all keys."));
+        .orElseThrow(() ->
+            new AdminException(
+                "There is no key '" + nameOrId + "'. Run key:list to see all keys."));
   }
 
   @Override
@@ -148,13 +145,12 @@ public final class AccessKeyAdmin implements AccessKeys {
     return AdminErrors.translate(
         "health:check",
         () ->
-            ring.rotate(
-                fingerprint ->
-                    others.stream()
-                        .filter(server -> !server.isUnreachable())
-                        .filter(server -> !server.masterKeys().contains(fingerprint))
-                        .map(server -> server.id() + " on " + server.host())
-                        .toList()));
+            ring.rotate(fingerprint ->
+                others.stream()
+                    .filter(server -> !server.isUnreachable())
+                    .filter(server -> !server.masterKeys().contains(fingerprint))
+                    .map(server -> server.id() + " on " + server.host())
+                    .toList()));
   }
 
   private Summary summarize(StoredKey key) {

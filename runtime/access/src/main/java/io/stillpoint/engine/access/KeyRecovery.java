@@ -136,10 +136,9 @@ public final class KeyRecovery {
 
   private static List<VersionedRow> toRows(Map<String, String> saved) {
     return saved.entrySet().stream()
-        .map(
-            row ->
-                new VersionedRow(
-                    KeyRows.COLLECTION.name(), row.getKey(), 1, Bytes.utf8(row.getValue())))
+        .map(row ->
+            new VersionedRow(
+                KeyRows.COLLECTION.name(), row.getKey(), 1, Bytes.utf8(row.getValue())))
         .toList();
   }
 

@@ -248,24 +248,20 @@ public final class KeyRing {
 
   /** Stores a key with a secret, as {@link #create} does. Returns it without the secret. */
   StoredKey add(StoredKey key, String secret) {
-    return locked(
-        deadline -> {
-          List<StoredKey> keys = load(deadline);
-          Optional<StoredKey> previous =
-              keys.stream().filter(other -> other.name().equals(key.name())).findAny();
-          if (previous.isPresent() && !previous.get().isRevoked()) {
-            throw ServiceException.validation(
-                "The key '"
-                    + key.name()
-                    + "' exists. Choose another name, or run key:revoke first.");
-          }
-          long revision = previous.map(StoredKey::revision).orElse(0L);
-          StoredKey row =
-              new StoredKey(
-                  key.id(), key.account(), key.grant(), key.created(), Bytes.EMPTY, revision);
-          store(row.encrypt(sharedMasterKey(keys), secret), deadline);
-          return row;
-        });
+    return locked(deadline -> {
+      List<StoredKey> keys = load(deadline);
+      Optional<StoredKey> previous =
+          keys.stream().filter(other -> other.name().equals(key.name())).findAny();
+      if (previous.isPresent() && !previous.get().isRevoked()) {
+        throw ServiceException.validation(
+            "The key '" + key.name() + "' exists. Choose another name, or run key:revoke first.");
+      }
+      long revision = previous.map(StoredKey::revision).orElse(0L);
+      StoredKey row =
+          new StoredKey(key.id(), key.account(), key.grant(), key.created(), Bytes.EMPTY, revision);
+      store(row.encrypt(sharedMasterKey(keys), secret), deadline);
+      return row;
+    });
   }
 
   /** Adds to the IDs that the next refresh treats as revoked, and returns them all. */
@@ -300,13 +296,12 @@ public final class KeyRing {
   public Optional<StoredKey> revoke(String nameOrId) {
     Predicate<StoredKey> named = key -> key.name().equals(nameOrId) || key.id().equals(nameOrId);
     List<StoredKey> found =
-        locked(
-            deadline -> {
-              List<StoredKey> stored = load(deadline).stream().filter(named).toList();
-              stored.forEach(key -> store(key.withSecret(Bytes.EMPTY), deadline));
-              // A key whose row is lost or damaged could come back.
-              return Stream.concat(stored.stream(), seen.active().stream().filter(named)).toList();
-            });
+        locked(deadline -> {
+          List<StoredKey> stored = load(deadline).stream().filter(named).toList();
+          stored.forEach(key -> store(key.withSecret(Bytes.EMPTY), deadline));
+          // A key whose row is lost or damaged could come back.
+          return Stream.concat(stored.stream(), seen.active().stream().filter(named)).toList();
+        });
     found.forEach(key -> records.withdraw(Withdrawal.ofKey(key.id())));
     return found.stream().findFirst().map(key -> key.withSecret(Bytes.EMPTY));
   }
@@ -317,17 +312,15 @@ public final class KeyRing {
    * @param lacking returns the running servers that lack the master key with a fingerprint
    */
   public String rotate(Function<String, List<String>> lacking) {
-    return locked(
-        deadline -> {
-          try {
-            rotation.begin(active(load(deadline)), lacking, deadline);
-            load(deadline);
-            return problems().isEmpty() ? rotation.remainingStep() : String.join(" ", problems());
-          } catch (IOException | StaleRevisionException e) {
-            throw ServiceException.validation(
-                "Cannot rotate the master key: " + e.getMessage() + ".");
-          }
-        });
+    return locked(deadline -> {
+      try {
+        rotation.begin(active(load(deadline)), lacking, deadline);
+        load(deadline);
+        return problems().isEmpty() ? rotation.remainingStep() : String.join(" ", problems());
+      } catch (IOException | StaleRevisionException e) {
+        throw ServiceException.validation("Cannot rotate the master key: " + e.getMessage() + ".");
+      }
+    });
   }
 
   private List<StoredKey> active(List<StoredKey> keys) {
@@ -453,11 +446,10 @@ public final class KeyRing {
 
   /** Notes keys that another server has seen. Those without a row then count as lost. */
   void addSeen(List<StoredKey> genuine) {
-    locked(
-        deadline -> {
-          remember(genuine);
-          return load(deadline);
-        });
+    locked(deadline -> {
+      remember(genuine);
+      return load(deadline);
+    });
   }
 
   /** Stores a lost key again, unless it is back or revoked. Fails if another key has its name. */

@@ -57,17 +57,14 @@ public final class OperatorAdmin implements Operators {
     new SecureRandom().nextBytes(random);
     String token = TOKEN_PREFIX + Bytes.wrap(random).hex();
     Operator operator = new Operator(name, Set.copyOf(permissions), clock.instant());
-    update(
-        record -> {
-          store.requireServersCanFollow();
-          if (digestsOf(record, name).findAny().isPresent()) {
-            throw new AdminException(
-                "The operator '"
-                    + name
-                    + "' exists. To replace its token, run operator:revoke first.");
-          }
-          return record.withOperator(digest(token), operator);
-        });
+    update(record -> {
+      store.requireServersCanFollow();
+      if (digestsOf(record, name).findAny().isPresent()) {
+        throw new AdminException(
+            "The operator '" + name + "' exists. To replace its token, run operator:revoke first.");
+      }
+      return record.withOperator(digest(token), operator);
+    });
     return token;
   }
 

@@ -53,10 +53,9 @@ record StartOptions(boolean noAuth, Optional<Credential> supplied, Optional<Stri
     }
     return supplied
         .filter(own -> !usable.getOrDefault(own.key().id(), own).secret().equals(own.secret()))
-        .map(
-            own ->
-                "The supplied access key %s exists with another secret. To change the secret, supply a new ID too, and revoke the old key."
-                    .formatted(own.key().id()))
+        .map(own ->
+            "The supplied access key %s exists with another secret. To change the secret, supply a new ID too, and revoke the old key."
+                .formatted(own.key().id()))
         .or(() -> error);
   }
 }

@@ -56,7 +56,8 @@ class AuthGoldenTest {
         AKID
         000000000000
         app
-        {"builtIn":false,"roleId":"SR1","role":"shop","tags":{"a":"1","b":"2"},"expires":"2026-01-02T00:00:00Z"}""",
+        {"builtIn":false,"roleId":"SR1","role":"shop","tags":{"a":"1","b":"2"},"expires":"2026-01-02T00:00:00Z"}\
+        """,
         key.associatedData().utf8());
   }
 

@@ -65,10 +65,9 @@ public final class BlockingCalls implements AutoCloseable {
     return Stages.recover(
         submit(deadline, commit),
         failure ->
-            CommitOutcome.of(
-                () -> {
-                  throw failure;
-                }));
+            CommitOutcome.of(() -> {
+              throw failure;
+            }));
   }
 
   private boolean expireQueued() {

@@ -83,12 +83,11 @@ public final class Permits {
 
   private String describeUsage() {
     StringJoiner usage = new StringJoiner(", ");
-    held.forEach(
-        (kind, count) -> {
-          if (count > 0) {
-            usage.add(count + " " + (count == 1 ? kind.singular : kind.plural));
-          }
-        });
+    held.forEach((kind, count) -> {
+      if (count > 0) {
+        usage.add(count + " " + (count == 1 ? kind.singular : kind.plural));
+      }
+    });
     return usage.toString();
   }
 }

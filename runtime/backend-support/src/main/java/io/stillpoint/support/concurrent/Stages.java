@@ -74,16 +74,15 @@ public final class Stages {
       current = call(step).toCompletableFuture();
     } while (current.isDone() && !current.isCompletedExceptionally() && current.join());
     var unused =
-        current.whenComplete(
-            (again, failure) -> {
-              if (failure != null) {
-                done.completeExceptionally(failure);
-              } else if (again) {
-                continueLoop(step, done);
-              } else {
-                done.complete(null);
-              }
-            });
+        current.whenComplete((again, failure) -> {
+          if (failure != null) {
+            done.completeExceptionally(failure);
+          } else if (again) {
+            continueLoop(step, done);
+          } else {
+            done.complete(null);
+          }
+        });
   }
 
   /**

@@ -28,11 +28,10 @@ public final class PublicationSql {
   public static Optional<PublishResult> findExisting(SqlSession session, NewPublication requested)
       throws SQLException {
     return find(session, requested.name())
-        .map(
-            existing ->
-                existing.digest().equals(requested.digest())
-                    ? new PublishResult.Existing(existing)
-                    : new PublishResult.Conflict(existing));
+        .map(existing ->
+            existing.digest().equals(requested.digest())
+                ? new PublishResult.Existing(existing)
+                : new PublishResult.Conflict(existing));
   }
 
   /** Implements {@link Publications#parts}. */

@@ -42,11 +42,10 @@ public record PollerState(
       long delay = Math.max(0, Duration.between(now, nextPass).toMillis());
       gauges.add(new Gauge("poller_next_pass_ms", delay, "Time until the next drop poller pass"));
     }
-    wakes.forEach(
-        (reason, count) -> {
-          String name = "poller_wakes_" + reason.name().toLowerCase(Locale.ROOT);
-          gauges.add(new Gauge(name, count, "Drop poller wake-ups: " + reason.description));
-        });
+    wakes.forEach((reason, count) -> {
+      String name = "poller_wakes_" + reason.name().toLowerCase(Locale.ROOT);
+      gauges.add(new Gauge(name, count, "Drop poller wake-ups: " + reason.description));
+    });
     return gauges;
   }
 }

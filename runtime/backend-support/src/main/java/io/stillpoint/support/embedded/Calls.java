@@ -61,19 +61,18 @@ final class Calls {
           timer.schedule(
               () -> call.cancel(Call.EXPIRED), deadline.remainingNanos(), TimeUnit.NANOSECONDS);
       pool.submit(deadline, () -> work.apply(call))
-          .whenComplete(
-              (value, failure) -> {
-                pending.remove(call);
-                expiry.cancel(false);
-                if (failure == null) {
-                  result.complete(value);
-                } else {
-                  result.completeExceptionally(
-                      failure instanceof StorageException
-                          ? failure
-                          : new InternalException("The call failed (" + failure + ").", failure));
-                }
-              });
+          .whenComplete((value, failure) -> {
+            pending.remove(call);
+            expiry.cancel(false);
+            if (failure == null) {
+              result.complete(value);
+            } else {
+              result.completeExceptionally(
+                  failure instanceof StorageException
+                      ? failure
+                      : new InternalException("The call failed (" + failure + ").", failure));
+            }
+          });
     } catch (RejectedExecutionException e) {
       pending.remove(call);
       call.cancel(STOPPED);

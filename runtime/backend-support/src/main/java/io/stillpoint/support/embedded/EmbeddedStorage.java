@@ -195,10 +195,9 @@ public final class EmbeddedStorage implements StorageEngine, AutoCloseable {
               return entries.commit(call, batch);
             }),
         failure ->
-            CommitOutcome.of(
-                () -> {
-                  throw failure;
-                }));
+            CommitOutcome.of(() -> {
+              throw failure;
+            }));
   }
 
   @Override

@@ -148,12 +148,11 @@ final class Entries {
     }
     ResultLimit limit = new ResultLimit();
     CommitOutcome outcome =
-        batch.evaluate(
-            change -> {
-              Space space = fenced.space(change.table(), change.space());
-              boolean blind = change.expectation().equals(Expectation.any()) && !change.wantOld();
-              return blind ? null : counted(limit, space.get(view, change.key()));
-            });
+        batch.evaluate(change -> {
+          Space space = fenced.space(change.table(), change.space());
+          boolean blind = change.expectation().equals(Expectation.any()) && !change.wantOld();
+          return blind ? null : counted(limit, space.get(view, change.key()));
+        });
     if (outcome instanceof CommitOutcome.Applied) {
       write(call, writes(fenced, batch.writeId(), batch.changes()));
     }

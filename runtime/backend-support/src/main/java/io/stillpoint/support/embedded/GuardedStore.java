@@ -79,28 +79,26 @@ final class GuardedStore {
 
   /** Writes atomically. Any failure of the store stops it, before the caller releases its locks. */
   void write(List<Write> writes) {
-    using(
-        () -> {
-          try {
-            store.write(writes);
-            return true;
-          } catch (Exception | Error e) {
-            String reason = "A write to the store failed (" + e + ").";
-            stop(reason);
-            onFailure.accept(reason);
-            throw new OutcomeUnknownException(reason, e);
-          }
-        });
+    using(() -> {
+      try {
+        store.write(writes);
+        return true;
+      } catch (Exception | Error e) {
+        String reason = "A write to the store failed (" + e + ").";
+        stop(reason);
+        onFailure.accept(reason);
+        throw new OutcomeUnknownException(reason, e);
+      }
+    });
   }
 
   /** Takes a snapshot, which the caller must close. */
   View view() {
-    return using(
-        () -> {
-          View view = new View(reading(store::snapshot));
-          views.add(view);
-          return view;
-        });
+    return using(() -> {
+      View view = new View(reading(store::snapshot));
+      views.add(view);
+      return view;
+    });
   }
 
   /** Runs a function on a snapshot of its own. */
@@ -161,19 +159,18 @@ final class GuardedStore {
     synchronized void range(
         Bytes from, Bytes to, boolean backwards, BiPredicate<Bytes, Bytes> visitor) {
       if (from.compareTo(to) < 0) {
-        reading(
-            () -> {
-              requireOpen()
-                  .range(
-                      from,
-                      to,
-                      backwards,
-                      (key, value) -> {
-                        requireRunning();
-                        return visitor.test(key, value);
-                      });
-              return true;
-            });
+        reading(() -> {
+          requireOpen()
+              .range(
+                  from,
+                  to,
+                  backwards,
+                  (key, value) -> {
+                    requireRunning();
+                    return visitor.test(key, value);
+                  });
+          return true;
+        });
       }
     }
 

@@ -122,12 +122,11 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
   protected final Optional<CreationRefusal> creationRefusal() {
     return listener
         .creationRefusal(settings.location())
-        .map(
-            reason ->
-                () -> {
-                  creationRefused = true;
-                  return reason;
-                });
+        .map(reason ->
+            () -> {
+              creationRefused = true;
+              return reason;
+            });
   }
 
   /**

@@ -103,11 +103,10 @@ public final class SegmentIndexer implements AutoCloseable {
     return indexed
         .get()
         .thenCompose(
-            orElse(
-                () ->
-                    awaitBuild(target, deadline)
-                        .thenCompose(waited -> indexed.get())
-                        .thenCompose(orElse(plain))));
+            orElse(() ->
+                awaitBuild(target, deadline)
+                    .thenCompose(waited -> indexed.get())
+                    .thenCompose(orElse(plain))));
   }
 
   private static Function<Optional<Page>, CompletionStage<Page>> orElse(

@@ -125,12 +125,11 @@ public record BackupSettings(
     if (store.s3() == null) {
       ignored.addAll(LocationKeys.STORE.s3Keys());
     }
-    buckets.forEach(
-        (name, bucket) -> {
-          if (bucket.location().s3() == null) {
-            ignored.addAll(LocationKeys.BUCKETS.named(name).s3Keys());
-          }
-        });
+    buckets.forEach((name, bucket) -> {
+      if (bucket.location().s3() == null) {
+        ignored.addAll(LocationKeys.BUCKETS.named(name).s3Keys());
+      }
+    });
     ignored.removeIf(key -> Objects.toString(configuration.get(key), "").isBlank());
     return ignored.isEmpty()
         ? Optional.empty()

@@ -116,10 +116,8 @@ record EncryptedStore(
         .map(this::read)
         .filter(secret -> fingerprint(secret).equals(fingerprint))
         .findFirst()
-        .orElseThrow(
-            () ->
-                misconfigured(
-                    problem.formatted(key + SUFFIX, BackupSettings.ENCRYPTION_KEYS.key())));
+        .orElseThrow(() ->
+            misconfigured(problem.formatted(key + SUFFIX, BackupSettings.ENCRYPTION_KEYS.key())));
   }
 
   private Bytes read(SecretReference reference) {

@@ -77,9 +77,8 @@ public record OwnerToken(
     return store.list(StoredRecords.DEPLOYMENTS).stream()
         .map(ReadableStore.StoredObject::key)
         .filter(key -> key.endsWith(SUFFIX))
-        .map(
-            key ->
-                key.substring(StoredRecords.DEPLOYMENTS.length(), key.length() - SUFFIX.length()))
+        .map(key ->
+            key.substring(StoredRecords.DEPLOYMENTS.length(), key.length() - SUFFIX.length()))
         .toList();
   }
 

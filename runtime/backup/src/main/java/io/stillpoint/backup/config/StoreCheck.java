@@ -116,10 +116,9 @@ record StoreCheck(
     Set<String> replaced = host.predecessors();
     return OwnerToken.deploymentsIn(store).stream()
         .filter(other -> !other.equals(deployment))
-        .filter(
-            other ->
-                family.contains(other)
-                    || (!replaced.contains(other) && descendsFrom(store, other, family)))
+        .filter(other ->
+            family.contains(other)
+                || (!replaced.contains(other) && descendsFrom(store, other, family)))
         .findFirst();
   }
 

@@ -157,17 +157,13 @@ public final class ArchiveCheck extends Check {
     return Optional.of(logs.withLog(table, ArchiveCheckpoint::read).state())
         .filter(state -> !state.isEmpty())
         .map(state -> ArchiverState.decode(state).archive())
-        .filter(
-            archive ->
-                ChangeLogSettings.of(archive.table()).recoveryId()
-                    == ChangeLogSettings.of(table).recoveryId())
-        .map(
-            archive ->
-                Archive.load(store, archive.folder())
-                    .orElseThrow(
-                        () ->
-                            new BackupException(
-                                archive.folder() + Archive.MANIFEST + " is missing.")));
+        .filter(archive ->
+            ChangeLogSettings.of(archive.table()).recoveryId()
+                == ChangeLogSettings.of(table).recoveryId())
+        .map(archive ->
+            Archive.load(store, archive.folder())
+                .orElseThrow(() ->
+                    new BackupException(archive.folder() + Archive.MANIFEST + " is missing.")));
   }
 
   @Override
@@ -308,11 +304,10 @@ public final class ArchiveCheck extends Check {
     private boolean compareNext(TableDefinition table) throws IOException {
       Map<UUID, Versions> byKey = new HashMap<>();
       boolean found =
-          versions.readNext(
-              (key, value) ->
-                  byKey
-                      .computeIfAbsent(key, absent -> new Versions())
-                      .add(value.get(), value.getInt(), value.getLong()));
+          versions.readNext((key, value) ->
+              byKey
+                  .computeIfAbsent(key, absent -> new Versions())
+                  .add(value.get(), value.getInt(), value.getLong()));
       for (Versions key : byKey.values()) {
         if (key.scanned != key.archived && !key.matchesLater) {
           report(() -> describe(table, key), Verification.Remedy.NONE);

@@ -51,21 +51,20 @@ final class ArchiveCleaner {
                 && !active.contains(archive.folder())
                 && !kept.contains(archive.folder());
     byDataFolder(store)
-        .forEach(
-            (data, folders) -> {
-              try {
-                List<Archive> sharing =
-                    folders.stream()
-                        .flatMap(folder -> Archive.load(store, folder).stream())
-                        .map(extender)
-                        .toList();
-                if (!sharing.isEmpty()) {
-                  clean(store, data, sharing, expired);
-                }
-              } catch (BackupException e) {
-                LOG.warn("Cannot delete the expired files of {}: {}", data, e.getMessage());
-              }
-            });
+        .forEach((data, folders) -> {
+          try {
+            List<Archive> sharing =
+                folders.stream()
+                    .flatMap(folder -> Archive.load(store, folder).stream())
+                    .map(extender)
+                    .toList();
+            if (!sharing.isEmpty()) {
+              clean(store, data, sharing, expired);
+            }
+          } catch (BackupException e) {
+            LOG.warn("Cannot delete the expired files of {}: {}", data, e.getMessage());
+          }
+        });
   }
 
   /**
@@ -77,10 +76,9 @@ final class ArchiveCleaner {
     Set<TableId> stalled =
         states.stream()
             .flatMap(state -> state.tables().stream())
-            .filter(
-                table ->
-                    table.definition() != null
-                        && ChangeLogSettings.of(table.definition()).hasRecovery())
+            .filter(table ->
+                table.definition() != null
+                    && ChangeLogSettings.of(table.definition()).hasRecovery())
             .map(SavedState.Table::id)
             .collect(Collectors.toCollection(HashSet::new));
     Listing.archives(store).sources().stream()

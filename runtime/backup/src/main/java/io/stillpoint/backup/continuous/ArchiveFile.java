@@ -41,14 +41,13 @@ record ArchiveFile(String folder, long time, int count, String previous, String 
   static Optional<ArchiveFile> parse(String folder, String key) {
     return Optional.of(NAME.matcher(key.substring(folder.length())))
         .filter(Matcher::matches)
-        .map(
-            name ->
-                new ArchiveFile(
-                    folder,
-                    Long.parseLong(name.group(1)),
-                    Integer.parseInt(name.group(2)),
-                    name.group(3),
-                    name.group(4)));
+        .map(name ->
+            new ArchiveFile(
+                folder,
+                Long.parseLong(name.group(1)),
+                Integer.parseInt(name.group(2)),
+                name.group(3),
+                name.group(4)));
   }
 
   /**
@@ -61,12 +60,11 @@ record ArchiveFile(String folder, long time, int count, String previous, String 
         .get(key())
         .filter(content -> id.equals(checksum(time, count, previous, content)))
         .map(content -> ItemVersion.decompress(key(), content, count))
-        .orElseThrow(
-            () ->
-                new BackupException(
-                    "The file "
-                        + key()
-                        + " is missing or damaged. Replace it, or choose another time."));
+        .orElseThrow(() ->
+            new BackupException(
+                "The file "
+                    + key()
+                    + " is missing or damaged. Replace it, or choose another time."));
   }
 
   private String key() {

@@ -136,10 +136,9 @@ final class Archiver implements TablePoller.Task {
    */
   Optional<Archive> completeArchiveOf(TableHandle copy) {
     return Optional.ofNullable(complete)
-        .filter(
-            found ->
-                found.copy().instance().equals(copy.instance())
-                    && found.copy().revision() == copy.revision())
+        .filter(found ->
+            found.copy().instance().equals(copy.instance())
+                && found.copy().revision() == copy.revision())
         .map(Complete::archive);
   }
 

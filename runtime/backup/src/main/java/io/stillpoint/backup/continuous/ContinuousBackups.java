@@ -220,9 +220,8 @@ public final class ContinuousBackups implements AutoCloseable {
   public void requireCurrent(TableArchives archives, RecoveryWindow window) {
     boolean failing =
         status().stream()
-            .anyMatch(
-                each ->
-                    each.table().id().equals(window.table().id()) && each.problem().isPresent());
+            .anyMatch(each ->
+                each.table().id().equals(window.table().id()) && each.problem().isPresent());
     String problem;
     if (archives.timelineOf(window).filter(timelines::isSuperseded).isPresent()) {
       problem =
@@ -281,10 +280,8 @@ public final class ContinuousBackups implements AutoCloseable {
             .map(this::describe);
     Stream<Stored> damaged =
         listing.damaged().stream()
-            .map(
-                each ->
-                    new Stored(
-                        each.folder(), null, Optional.of(Throwables.message(each.problem()))));
+            .map(each ->
+                new Stored(each.folder(), null, Optional.of(Throwables.message(each.problem()))));
     return Stream.concat(intact, damaged)
         .sorted(
             Comparator.comparing(archive -> SourceFolder.parse(archive.folder()).qualifiedTable()))

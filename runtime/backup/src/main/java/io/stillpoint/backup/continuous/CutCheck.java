@@ -101,12 +101,11 @@ final class CutCheck {
     for (int i = files.size() - 1; i >= 0; i--) {
       check(files.get(i));
     }
-    incomplete.forEach(
-        (batch, state) -> {
-          if (state.time() >= judgedFrom) {
-            lowered = Math.min(lowered, WriteTimes.timeOf(batch));
-          }
-        });
+    incomplete.forEach((batch, state) -> {
+      if (state.time() >= judgedFrom) {
+        lowered = Math.min(lowered, WriteTimes.timeOf(batch));
+      }
+    });
     return new Cut(
         WriteTimes.toInstant(lowered).truncatedTo(ChronoUnit.MILLIS),
         proposed.horizon(),

@@ -43,10 +43,8 @@ record FileChain(String name, String last, long versions) {
     Map<String, ArchiveFile> stored = new HashMap<>();
     store
         .list(folder)
-        .forEach(
-            object ->
-                ArchiveFile.parse(folder, object.key())
-                    .ifPresent(file -> stored.put(file.id(), file)));
+        .forEach(object ->
+            ArchiveFile.parse(folder, object.key()).ifPresent(file -> stored.put(file.id(), file)));
     Deque<ArchiveFile> files = new ArrayDeque<>();
     for (String id = last; !id.isEmpty(); id = files.getFirst().previous()) {
       if (!stored.containsKey(id)) {

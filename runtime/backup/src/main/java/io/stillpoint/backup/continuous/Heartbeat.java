@@ -90,11 +90,10 @@ record Heartbeat(String server, Map<String, Claim> claims) {
   /** Returns whether each of some claims is here, with a time that trails it by at most a lag. */
   boolean covers(Map<String, Claim> others, Duration lag) {
     return others.entrySet().stream()
-        .allMatch(
-            other -> {
-              Claim known = claims.get(other.getKey());
-              return known != null && !known.time().plus(lag).isBefore(other.getValue().time());
-            });
+        .allMatch(other -> {
+          Claim known = claims.get(other.getKey());
+          return known != null && !known.time().plus(lag).isBefore(other.getValue().time());
+        });
   }
 
   /** Adds claims, and keeps the later one for each archive. */

@@ -103,10 +103,9 @@ final class Heartbeats {
       Map<String, Heartbeat.Claim> obsolete = new HashMap<>(load(store, deployment).claims());
       obsolete
           .entrySet()
-          .removeIf(
-              claim ->
-                  growing.contains(claim.getKey())
-                      || isNeeded(store, claim.getKey(), claim.getValue()));
+          .removeIf(claim ->
+              growing.contains(claim.getKey())
+                  || isNeeded(store, claim.getKey(), claim.getValue()));
       if (!obsolete.isEmpty()) {
         synchronized (this) {
           load(store, deployment).without(obsolete).save(store, deployment);

@@ -93,9 +93,8 @@ final class IdleArchives {
   private Optional<Archive> findStored(Archive archive, BackupStore store) {
     try {
       return Archive.load(store, archive.folder())
-          .filter(
-              stored ->
-                  stored.version() >= archive.version() && !context.heartbeats().isAhead(stored));
+          .filter(stored ->
+              stored.version() >= archive.version() && !context.heartbeats().isAhead(stored));
     } catch (BackupException e) {
       if (!StoredRecords.affectsOneFile(e)) {
         throw e;

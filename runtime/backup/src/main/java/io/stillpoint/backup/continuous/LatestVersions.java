@@ -28,13 +28,12 @@ final class LatestVersions implements AutoCloseable {
   /** Resolves one partition, after all versions have been added. Returns false if none was left. */
   boolean resolveNext() throws IOException {
     Map<UUID, Integer> latest = new HashMap<>();
-    return spill.readNext(
-        (key, value) -> {
-          Integer superseded = latest.put(key, value.getInt());
-          if (superseded != null) {
-            live.clear(superseded);
-          }
-        });
+    return spill.readNext((key, value) -> {
+      Integer superseded = latest.put(key, value.getInt());
+      if (superseded != null) {
+        live.clear(superseded);
+      }
+    });
   }
 
   /**

@@ -38,10 +38,9 @@ final class PointInTimeSource implements ItemSource {
     Archive archive =
         Archive.load(store, point.folder())
             .filter(found -> found.cycleAt(time) >= 0 && !time.isAfter(found.latest()))
-            .orElseThrow(
-                () ->
-                    new BackupException(
-                        "The archive " + point.folder() + " no longer covers " + time + "."));
+            .orElseThrow(() ->
+                new BackupException(
+                    "The archive " + point.folder() + " no longer covers " + time + "."));
     long stampedBefore = WriteTimes.of(time);
     long end = WriteTimes.of(Objects.requireNonNullElse(point.horizon(), time));
     int cycle = archive.cycleAt(time);

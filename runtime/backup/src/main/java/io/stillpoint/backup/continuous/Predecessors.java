@@ -70,10 +70,9 @@ public final class Predecessors {
     boolean overtaken =
         ofTable.stream()
             .filter(source -> !source.id().equals(archiveId))
-            .anyMatch(
-                source ->
-                    source.era() > position.era()
-                        || (source.era() == position.era() && source instanceof Archive));
+            .anyMatch(source ->
+                source.era() > position.era()
+                    || (source.era() == position.era() && source instanceof Archive));
     return overtaken ? position.withEra(nextEra()) : position;
   }
 

@@ -127,10 +127,8 @@ public final class TableArchives {
 
   private List<Archive> covering(@Nullable Instant time) {
     return listing.sources().stream()
-        .filter(
-            archive ->
-                time == null
-                    || archive.window(now).filter(window -> window.contains(time)).isPresent())
+        .filter(archive ->
+            time == null || archive.window(now).filter(window -> window.contains(time)).isPresent())
         .toList();
   }
 

@@ -142,10 +142,9 @@ public final class AmazonManifests {
     InputStream raw =
         store
             .open(folder + FILES)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        FILES + " is missing, so the export or its copy is incomplete"));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    FILES + " is missing, so the export or its copy is incomplete"));
     try (raw;
         FileInput in = new FileInput(folder + FILES, raw, ImportFormat.Compression.NONE)) {
       JsonSplitter lines = new JsonSplitter(in);

@@ -72,15 +72,14 @@ public final class ImportReader implements ItemSource {
       objects.stream()
           .filter(object -> !object.key().startsWith(exports.get(0)))
           .findFirst()
-          .ifPresent(
-              other -> {
-                throw new BackupException(
-                    "The source contains both the export "
-                        + exports.get(0)
-                        + " and other files, such as "
-                        + other.key()
-                        + ". Choose one of them.");
-              });
+          .ifPresent(other -> {
+            throw new BackupException(
+                "The source contains both the export "
+                    + exports.get(0)
+                    + " and other files, such as "
+                    + other.key()
+                    + ". Choose one of them.");
+          });
       this.format = ImportFormat.EXPORT;
       files = AmazonManifests.read(store, exports.get(0));
     }
@@ -93,25 +92,21 @@ public final class ImportReader implements ItemSource {
         objects.stream().map(ReadableStore.StoredObject::key).collect(Collectors.toSet());
     List<String> folders =
         objects.stream()
-            .map(
-                object ->
-                    object
-                        .key()
-                        .substring(0, object.key().lastIndexOf('/') + 1)
-                        .replaceFirst("(^|/)data/$", "$1"))
+            .map(object ->
+                object
+                    .key()
+                    .substring(0, object.key().lastIndexOf('/') + 1)
+                    .replaceFirst("(^|/)data/$", "$1"))
             .distinct()
             .toList();
     // Only the outermost folder can have files that were not chosen. Asking the store about each
     // of many folders would take hours.
     String outermost = Collections.min(folders, Comparator.comparingInt(String::length));
     return folders.stream()
-        .filter(
-            folder ->
-                Stream.of(folder + AmazonManifests.FILES, folder + AmazonManifests.STARTED)
-                    .anyMatch(
-                        key ->
-                            keys.contains(key)
-                                || (folder.equals(outermost) && !store.list(key).isEmpty())))
+        .filter(folder ->
+            Stream.of(folder + AmazonManifests.FILES, folder + AmazonManifests.STARTED)
+                .anyMatch(key ->
+                    keys.contains(key) || (folder.equals(outermost) && !store.list(key).isEmpty())))
         .toList();
   }
 

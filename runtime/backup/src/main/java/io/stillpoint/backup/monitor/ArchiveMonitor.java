@@ -35,14 +35,13 @@ public final class ArchiveMonitor implements MetricSource, HealthCheck {
   @Override
   public List<Metric> metrics() {
     return archives.status().stream()
-        .map(
-            status ->
-                Metric.ofTable(
-                    "pitr_lag_seconds",
-                    "Age of the latest restorable time",
-                    status.table().account(),
-                    status.table().name(),
-                    status.lag().toMillis() / 1e3))
+        .map(status ->
+            Metric.ofTable(
+                "pitr_lag_seconds",
+                "Age of the latest restorable time",
+                status.table().account(),
+                status.table().name(),
+                status.lag().toMillis() / 1e3))
         .toList();
   }
 

@@ -119,12 +119,11 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
     }
     saver
         .failure()
-        .ifPresent(
-            failure -> {
-              // The message includes the cause, which is to be shown only once.
-              problems.remove(failure.cause());
-              problems.add(failure.message());
-            });
+        .ifPresent(failure -> {
+          // The message includes the cause, which is to be shown only once.
+          problems.remove(failure.cause());
+          problems.add(failure.message());
+        });
     return problems.isEmpty()
         ? new Result(Result.Status.OK, "No failed backups")
         : new Result(Result.Status.WARN, String.join(" ", problems));
@@ -145,13 +144,12 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
     }
     return failed.stream()
         .reduce((earlier, later) -> later)
-        .map(
-            last ->
-                "A deletion of a backup failed: "
-                    + last.report().problem().operatorText()
-                    + (failed.size() == 1
-                        ? ""
-                        : " job:list shows all " + failed.size() + " that have failed."));
+        .map(last ->
+            "A deletion of a backup failed: "
+                + last.report().problem().operatorText()
+                + (failed.size() == 1
+                    ? ""
+                    : " job:list shows all " + failed.size() + " that have failed."));
   }
 
   /** Describes the tables whose last job of a kind has failed. */
@@ -163,14 +161,11 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
     return host.registrations().stream()
         .map(row -> latest.get(row.table()))
         .filter(entry -> entry != null && entry.report().endedAs(Stage.FAILED))
-        .map(
-            entry ->
-                (kind == BackupJob.Kind.BACKUP
-                        ? "The last backup of '"
-                        : "The last verification of '")
-                    + entry.job().table().name()
-                    + "' failed: "
-                    + entry.report().problem().operatorText())
+        .map(entry ->
+            (kind == BackupJob.Kind.BACKUP ? "The last backup of '" : "The last verification of '")
+                + entry.job().table().name()
+                + "' failed: "
+                + entry.report().problem().operatorText())
         .toList();
   }
 }

@@ -95,10 +95,9 @@ public final class VerificationAdmin implements TableVerifier, MetricSource, Hea
                   .list().stream().collect(Collectors.groupingBy(Verification::table));
           return host.registrations().stream()
               .sorted(Comparator.comparing(TableRegistration::name))
-              .flatMap(
-                  row ->
-                      results.getOrDefault(row.table(), List.of()).stream()
-                          .map(result -> summarize(row, result)))
+              .flatMap(row ->
+                  results.getOrDefault(row.table(), List.of()).stream()
+                      .map(result -> summarize(row, result)))
               .toList();
         });
   }
@@ -140,12 +139,10 @@ public final class VerificationAdmin implements TableVerifier, MetricSource, Hea
     try {
       list().stream()
           .filter(last -> last.unrepaired() > 0)
-          .map(
-              last ->
-                  ("The %s verification of '%s' in account %s found mismatches: %d; see"
-                          + " table:verifications.")
-                      .formatted(
-                          last.scope().label(), last.table(), last.account(), last.unrepaired()))
+          .map(last ->
+              ("The %s verification of '%s' in account %s found mismatches: %d; see"
+                      + " table:verifications.")
+                  .formatted(last.scope().label(), last.table(), last.account(), last.unrepaired()))
           .forEach(problems::add);
       problems.addAll(BackupMonitor.failures(service, host, Kind.VERIFY));
     } catch (AdminException | StorageException | ServiceException e) {

@@ -70,11 +70,10 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
 
   @Override
   public List<DisasterRecovery.Archive> archives(@Nullable SourceStore from) {
-    return readArchives(
-        () ->
-            from == null
-                ? withoutDisabled(service.continuous().list(service.store(null)))
-                : service.continuous().list(service.store(from)));
+    return readArchives(() ->
+        from == null
+            ? withoutDisabled(service.continuous().list(service.store(null)))
+            : service.continuous().list(service.store(from)));
   }
 
   @Override

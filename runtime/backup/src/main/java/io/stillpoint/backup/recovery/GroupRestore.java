@@ -150,16 +150,14 @@ record GroupRestore(
         service.jobs().all().stream()
             .filter(entry -> entry.job().kind() == BackupJob.Kind.RESTORE)
             .filter(entry -> entry.job().table().id().equals(copy.id()))
-            .filter(
-                entry ->
-                    Optional.ofNullable(entry.job().get(BackupJob.Parameter.SOURCE))
-                        .filter(archive::isCutSource)
-                        .isPresent())
+            .filter(entry ->
+                Optional.ofNullable(entry.job().get(BackupJob.Parameter.SOURCE))
+                    .filter(archive::isCutSource)
+                    .isPresent())
             .findAny()
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        "The table '" + copy.name() + "' exists. Choose another suffix."));
+            .orElseThrow(() ->
+                new AdminException(
+                    "The table '" + copy.name() + "' exists. Choose another suffix."));
     Instant time = copy.setting(RestoreSummary.SETTING).orElseThrow().time();
     if (!time.equals(cut.time())) {
       throw new AdminException(

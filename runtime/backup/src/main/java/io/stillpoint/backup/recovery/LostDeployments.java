@@ -131,14 +131,13 @@ public final class LostDeployments implements FindingSource, HealthCheck {
   private void record(Survey survey) {
     survey
         .others()
-        .forEach(
-            (id, other) -> {
-              // This deployment has not replaced it, and it can still get more tables.
-              if (other instanceof Running) {
-                host.metadata().delete(EARLIER, id);
-                host.metadata().delete(SETTLED, id);
-              }
-            });
+        .forEach((id, other) -> {
+          // This deployment has not replaced it, and it can still get more tables.
+          if (other instanceof Running) {
+            host.metadata().delete(EARLIER, id);
+            host.metadata().delete(SETTLED, id);
+          }
+        });
     // The operator may later delete a table or a schedule on purpose.
     losses(survey).stream().filter(Loss::isEmpty).forEach(this::settle);
   }
@@ -184,11 +183,8 @@ public final class LostDeployments implements FindingSource, HealthCheck {
       return Optional.empty();
     }
     return lastSurveyOf(settings)
-        .or(
-            () ->
-                service
-                    .storeCalls()
-                    .call(Deadline.after(FIRST_SURVEY_WAIT), () -> survey(settings)));
+        .or(() ->
+            service.storeCalls().call(Deadline.after(FIRST_SURVEY_WAIT), () -> survey(settings)));
   }
 
   private Optional<Survey> lastSurveyOf(BackupSettings settings) {
@@ -289,11 +285,10 @@ public final class LostDeployments implements FindingSource, HealthCheck {
     List<List<String>> links =
         states.stream()
             .flatMap(state -> state.tables().stream())
-            .flatMap(
-                table ->
-                    Deployments.originOf(table)
-                        .map(origin -> List.of(table.id().toString(), origin.toString()))
-                        .stream())
+            .flatMap(table ->
+                Deployments.originOf(table)
+                    .map(origin -> List.of(table.id().toString(), origin.toString()))
+                    .stream())
             .toList();
     for (int known = 0; known < present.size(); ) {
       known = present.size();

@@ -137,9 +137,8 @@ final class RecoveryCut {
       List<Member> young =
           members.stream().filter(member -> !cut.isServedBy(member.archive())).toList();
       if (young.isEmpty()) {
-        members.forEach(
-            member ->
-                parts.put(member.name(), new Part.Shared(cut, member.archive(), member.latest())));
+        members.forEach(member ->
+            parts.put(member.name(), new Part.Shared(cut, member.archive(), member.latest())));
         summary = Optional.of(new CutSummary(cut.time(), cut.exact()));
         return;
       }

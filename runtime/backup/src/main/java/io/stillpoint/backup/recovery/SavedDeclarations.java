@@ -27,13 +27,12 @@ record SavedDeclarations(RecordEvidence evidence) {
     return signed
         .flatMap(text -> evidence.open(text, masterKey))
         .map(record -> select(record.without(deleted)))
-        .orElseGet(
-            () ->
-                new Declared(
-                    List.of(),
-                    Map.of(),
-                    Map.of(),
-                    signed.flatMap(text -> state).map(SavedDeclarations::unverified)));
+        .orElseGet(() ->
+            new Declared(
+                List.of(),
+                Map.of(),
+                Map.of(),
+                signed.flatMap(text -> state).map(SavedDeclarations::unverified)));
   }
 
   /** Lists what an operator who has lost the master key must declare by hand. */

@@ -66,11 +66,10 @@ public final class SavedEvidence implements OutsideEvidence {
     }
     try {
       SavedState.loadIntact(stores.store(), host.deploymentId())
-          .ifPresent(
-              saved -> {
-                learnFrom(saved);
-                keys.refresh();
-              });
+          .ifPresent(saved -> {
+            learnFrom(saved);
+            keys.refresh();
+          });
       return true;
     } catch (BackupException e) {
       LOG.debug("Cannot read the saved state: {}", e.getMessage());

@@ -108,12 +108,11 @@ final class SourceSelector {
         listing.sources().stream()
             .filter(each -> each.id().equals(id) && each.hasData())
             .findAny()
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        "The store has no usable backup or archive '"
-                            + id
-                            + "'. See backup:list and archive:list."));
+            .orElseThrow(() ->
+                new AdminException(
+                    "The store has no usable backup or archive '"
+                        + id
+                        + "'. See backup:list and archive:list."));
     if (chosenByOperator.put(TableName.ofFolder(source.folder()), source) != null) {
       throw new AdminException(
           "Choose only one backup or archive of '" + source.table().name() + "'.");
@@ -204,9 +203,8 @@ final class SourceSelector {
     return Problem.join(
         listing.damaged().stream()
             .filter(damaged -> TableName.ofFolder(damaged.folder()).equals(name))
-            .map(
-                damaged ->
-                    damaged.problem().getMessage() + " To use other data, choose it with --use.")
+            .map(damaged ->
+                damaged.problem().getMessage() + " To use other data, choose it with --use.")
             .toList());
   }
 

@@ -164,11 +164,10 @@ public final class StateSaver {
     for (String key : Fork.keys(store, host.deploymentId())) {
       Fork.loadIntact(store, key)
           .map(Fork::state)
-          .ifPresent(
-              lost -> {
-                evidence.offerWithdrawals(lost.withdrawals());
-                keys.rememberLost(lost.keys());
-              });
+          .ifPresent(lost -> {
+            evidence.offerWithdrawals(lost.withdrawals());
+            keys.rememberLost(lost.keys());
+          });
     }
   }
 
@@ -223,11 +222,10 @@ public final class StateSaver {
     return Optional.ofNullable(declarationSource)
         .map(Deployment::lastKnown)
         .filter(known -> known.revision() > 0)
-        .map(
-            known ->
-                known.current().values().stream()
-                    .filter(each -> !each.isAbsent())
-                    .collect(Collectors.toMap(Declaration::key, Declaration::details)));
+        .map(known ->
+            known.current().values().stream()
+                .filter(each -> !each.isAbsent())
+                .collect(Collectors.toMap(Declaration::key, Declaration::details)));
   }
 
   private static boolean isOutdated(SavedState stored, SavedState next) {

@@ -41,7 +41,8 @@ public final class StoreFindings implements FindingSource {
       Only the other history has these tables: %s. Unless a table has a finding of its own, restore it afterward:
         backup:restore TABLE TABLE --time latest   (if archive:list shows it)
         backup:restore BACKUP TABLE                (if backup:list shows it)
-      Then set its point-in-time recovery, TTL, stream, tags and deletion protection again.""";
+      Then set its point-in-time recovery, TTL, stream, tags and deletion protection again.\
+      """;
 
   private final FeatureHost host;
   private final BackupService service;

@@ -77,33 +77,31 @@ public final class BackupAdmin implements Backups {
 
   @Override
   public String create(String account, String table, String name, long rate) {
-    return run(
-        () -> {
-          CreateBackup request =
-              CreateBackup.from(
-                  new Json.Obj(
-                      Map.of("TableName", new Json.Str(table), "BackupName", new Json.Str(name))));
-          TableDefinition source =
-              service.findSource(
-                  request.table(), CallContext.forBackground(account, TableData.defaultDeadline()));
-          return service
-              .startWriting(
-                  service
-                      .newJob(Kind.BACKUP, source)
-                      .with(Parameter.NAME, name)
-                      .with(Parameter.RATE, rate == 0 ? null : Long.toString(rate)))
-              .id();
-        });
+    return run(() -> {
+      CreateBackup request =
+          CreateBackup.from(
+              new Json.Obj(
+                  Map.of("TableName", new Json.Str(table), "BackupName", new Json.Str(name))));
+      TableDefinition source =
+          service.findSource(
+              request.table(), CallContext.forBackground(account, TableData.defaultDeadline()));
+      return service
+          .startWriting(
+              service
+                  .newJob(Kind.BACKUP, source)
+                  .with(Parameter.NAME, name)
+                  .with(Parameter.RATE, rate == 0 ? null : Long.toString(rate)))
+          .id();
+    });
   }
 
   @Override
   public List<BackupSummary> list(@Nullable SourceStore from) {
-    return run(
-        () ->
-            backups(from).stream()
-                .map(BackupAdmin::summarize)
-                .sorted(Comparator.comparing(BackupSummary::time))
-                .toList());
+    return run(() ->
+        backups(from).stream()
+            .map(BackupAdmin::summarize)
+            .sorted(Comparator.comparing(BackupSummary::time))
+            .toList());
   }
 
   private List<Backup> backups(@Nullable SourceStore from) {
@@ -171,20 +169,18 @@ public final class BackupAdmin implements Backups {
 
   @Override
   public void delete(String backup) {
-    run(
-        () -> {
-          service.delete(findAvailable(backup, null).info());
-          return null;
-        });
+    run(() -> {
+      service.delete(findAvailable(backup, null).info());
+      return null;
+    });
   }
 
   @Override
   public void deleteDeployment(String id) {
-    run(
-        () -> {
-          deleteSavedState(id);
-          return null;
-        });
+    run(() -> {
+      deleteSavedState(id);
+      return null;
+    });
   }
 
   /**
@@ -198,9 +194,8 @@ public final class BackupAdmin implements Backups {
     // The clock can only refuse. A deployment that does run reports that its claim is missing.
     boolean recent =
         SavedState.loadIntact(store, id)
-            .filter(
-                state ->
-                    Duration.between(state.time(), service.now()).abs().compareTo(RECENT_SAVE) < 0)
+            .filter(state ->
+                Duration.between(state.time(), service.now()).abs().compareTo(RECENT_SAVE) < 0)
             .isPresent();
     if (recent || id.equals(service.deployment())) {
       throw new BackupException(
@@ -233,19 +228,18 @@ public final class BackupAdmin implements Backups {
     if (!request.account().matches("\\d{12}")) {
       throw new AdminException("An account ID has 12 digits.");
     }
-    return run(
-        () -> {
-          BackupJob job =
-              operations
-                  .planImport(request.account(), target(request.table()).toCreateTable(schema))
-                  .with(Parameter.PATH, path.toString())
-                  .with(Parameter.FORMAT, format.encode());
-          return service
-              .startLoading(
-                  job,
-                  tables.place(job.table().name(), request.instance(), TableData.defaultDeadline()))
-              .id();
-        });
+    return run(() -> {
+      BackupJob job =
+          operations
+              .planImport(request.account(), target(request.table()).toCreateTable(schema))
+              .with(Parameter.PATH, path.toString())
+              .with(Parameter.FORMAT, format.encode());
+      return service
+          .startLoading(
+              job,
+              tables.place(job.table().name(), request.instance(), TableData.defaultDeadline()))
+          .id();
+    });
   }
 
   private static Path resolve(Path path) {
@@ -271,10 +265,8 @@ public final class BackupAdmin implements Backups {
   private Backup findAvailable(String backup, @Nullable SourceStore from) {
     List<Backup> found =
         backups(from).stream()
-            .filter(
-                each ->
-                    List.of(each.info().id(), each.info().arn(), each.info().name())
-                        .contains(backup))
+            .filter(each ->
+                List.of(each.info().id(), each.info().arn(), each.info().name()).contains(backup))
             .toList();
     if (found.size() != 1) {
       throw new AdminException(
@@ -300,13 +292,12 @@ public final class BackupAdmin implements Backups {
         backup.state() == BackupCatalog.State.AVAILABLE
             ? BackupSummary.State.AVAILABLE
             : BackupSummary.State.CREATING,
-        origin.map(
-            known ->
-                switch (known.consistency()) {
-                  case SNAPSHOT -> BackupSummary.Consistency.SNAPSHOT;
-                  case CHANGE_LOG -> BackupSummary.Consistency.CHANGE_LOG;
-                  case LOGICAL_COPY -> BackupSummary.Consistency.LOGICAL_COPY;
-                }),
+        origin.map(known ->
+            switch (known.consistency()) {
+              case SNAPSHOT -> BackupSummary.Consistency.SNAPSHOT;
+              case CHANGE_LOG -> BackupSummary.Consistency.CHANGE_LOG;
+              case LOGICAL_COPY -> BackupSummary.Consistency.LOGICAL_COPY;
+            }),
         origin.map(BackupInfo.Origin::backend).orElse(""),
         origin.map(BackupInfo.Origin::time).orElse(info.created()),
         info.items(),

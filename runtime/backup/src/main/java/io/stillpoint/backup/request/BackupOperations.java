@@ -140,26 +140,22 @@ public final class BackupOperations {
         context -> {
           List<Backup> backups =
               service.catalog().list(caller.account()).stream()
-                  .filter(
-                      backup ->
-                          request.includes(typeOf(backup.info()))
-                              && request.query().selects(backup.info().table(), backup.info().id()))
-                  .filter(
-                      backup ->
-                          caller.account().equals(backup.info().table().account())
-                              && visible.test(backup.info().table().name()))
-                  .filter(
-                      backup ->
-                          !backup.info().created().isBefore(request.earliest())
-                              && backup.info().created().isBefore(request.latest()))
+                  .filter(backup ->
+                      request.includes(typeOf(backup.info()))
+                          && request.query().selects(backup.info().table(), backup.info().id()))
+                  .filter(backup ->
+                      caller.account().equals(backup.info().table().account())
+                          && visible.test(backup.info().table().name()))
+                  .filter(backup ->
+                      !backup.info().created().isBefore(request.earliest())
+                          && backup.info().created().isBefore(request.latest()))
                   .toList();
           int limit = request.query().limit();
           JsonWriter out = new JsonWriter().object().name("BackupSummaries").array();
           backups.stream()
               .limit(limit)
-              .forEach(
-                  backup ->
-                      writeDetails(writeTable(out.object(), backup.info()), backup).endObject());
+              .forEach(backup ->
+                  writeDetails(writeTable(out.object(), backup.info()), backup).endObject());
           return out.endArray()
               .member(
                   "LastEvaluatedBackupArn",
@@ -277,14 +273,13 @@ public final class BackupOperations {
       // secondary indexes."
       if (source
           .index(index.name())
-          .filter(
-              old ->
-                  old.kind() == index.kind()
-                      && old.key().equals(index.key())
-                      && Objects.equals(old.vector(), index.vector())
-                      && old.projection().type() == index.projection().type()
-                      && Set.copyOf(old.projection().nonKeyAttributes())
-                          .equals(Set.copyOf(index.projection().nonKeyAttributes())))
+          .filter(old ->
+              old.kind() == index.kind()
+                  && old.key().equals(index.key())
+                  && Objects.equals(old.vector(), index.vector())
+                  && old.projection().type() == index.projection().type()
+                  && Set.copyOf(old.projection().nonKeyAttributes())
+                      .equals(Set.copyOf(index.projection().nonKeyAttributes())))
           .isEmpty()) {
         throw ServiceException.invalidParameter(
             "Index "
@@ -322,11 +317,10 @@ public final class BackupOperations {
         other
             .definition()
             .setting(RestoreSummary.SETTING)
-            .map(
-                origin ->
-                    origin.backupArn().isEmpty()
-                        ? "restored from table: " + origin.tableArn()
-                        : "restored from backup: " + origin.backupArn())
+            .map(origin ->
+                origin.backupArn().isEmpty()
+                    ? "restored from table: " + origin.tableArn()
+                    : "restored from backup: " + origin.backupArn())
             .orElse("created");
     return new ServiceException(
         ErrorType.TABLE_IN_USE, "Table: " + target.name() + " is already being " + activity);
@@ -351,21 +345,20 @@ public final class BackupOperations {
         .catalog()
         .find(caller.account(), arn.table().name(), arn.id())
         .filter(backup -> caller.account().equals(arn.table().account()))
-        .orElseThrow(
-            () -> {
-              // The API has no status for a failed backup, so this message is the only way to tell
-              // a client why.
-              String reason =
-                  transfers
-                      .find(caller, arn, Kind.BACKUP)
-                      .map(BackupQueue.Entry::report)
-                      .map(report -> report.stopReason().orElse(report.problem()))
-                      .filter(Problem::exists)
-                      .map(problem -> ". The backup failed: " + problem.clientText())
-                      .orElse("");
-              return new ServiceException(
-                  ErrorType.BACKUP_NOT_FOUND, "Backup not found: " + arn.text() + reason);
-            });
+        .orElseThrow(() -> {
+          // The API has no status for a failed backup, so this message is the only way to tell
+          // a client why.
+          String reason =
+              transfers
+                  .find(caller, arn, Kind.BACKUP)
+                  .map(BackupQueue.Entry::report)
+                  .map(report -> report.stopReason().orElse(report.problem()))
+                  .filter(Problem::exists)
+                  .map(problem -> ". The backup failed: " + problem.clientText())
+                  .orElse("");
+          return new ServiceException(
+              ErrorType.BACKUP_NOT_FOUND, "Backup not found: " + arn.text() + reason);
+        });
   }
 
   private Bytes describe(Backup backup) {
@@ -393,13 +386,12 @@ public final class BackupOperations {
     }
     info.table()
         .setting(TimeToLive.SETTING)
-        .ifPresent(
-            ttl ->
-                out.name("TimeToLiveDescription")
-                    .object()
-                    .member("TimeToLiveStatus", "ENABLED")
-                    .member("AttributeName", ttl.attribute())
-                    .endObject());
+        .ifPresent(ttl ->
+            out.name("TimeToLiveDescription")
+                .object()
+                .member("TimeToLiveStatus", "ENABLED")
+                .member("AttributeName", ttl.attribute())
+                .endObject());
     return out.endObject().endObject().endObject().toBytes();
   }
 

@@ -125,10 +125,9 @@ final class ContinuousBackupOperations {
     if (settings.hasRecovery()) {
       out.member("RecoveryPeriodInDays", settings.recoveryDays());
       awaitWindow(table, Deadline.after(wait))
-          .ifPresent(
-              window ->
-                  out.time("EarliestRestorableDateTime", window.earliest())
-                      .time("LatestRestorableDateTime", window.latest()));
+          .ifPresent(window ->
+              out.time("EarliestRestorableDateTime", window.earliest())
+                  .time("LatestRestorableDateTime", window.latest()));
     }
     return out.endObject().endObject().endObject().toBytes();
   }

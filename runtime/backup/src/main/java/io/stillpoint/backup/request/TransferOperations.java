@@ -160,21 +160,18 @@ final class TransferOperations {
     try {
       Entry started =
           service.jobs().all().stream()
-              .filter(
-                  other ->
-                      other.job().kind() == job.kind()
-                          && other.job().table().account().equals(account)
-                          && token.equals(other.job().get(Parameter.TOKEN)))
+              .filter(other ->
+                  other.job().kind() == job.kind()
+                      && other.job().table().account().equals(account)
+                      && token.equals(other.job().get(Parameter.TOKEN)))
               .filter(other -> !other.report().endedBefore(service.now().minus(TOKEN_LIFETIME)))
               .findAny()
-              .orElseGet(
-                  () ->
-                      service
-                          .jobs()
-                          .asSubmitted(
-                              start.apply(
-                                  job.with(Parameter.TOKEN, token)
-                                      .with(Parameter.DIGEST, digest))));
+              .orElseGet(() ->
+                  service
+                      .jobs()
+                      .asSubmitted(
+                          start.apply(
+                              job.with(Parameter.TOKEN, token).with(Parameter.DIGEST, digest))));
       if (!digest.equals(started.job().get(Parameter.DIGEST))) {
         throw new ServiceException(
             conflict, "The ClientToken was already used with different parameters");
@@ -190,12 +187,11 @@ final class TransferOperations {
     return service
         .jobs()
         .find(arn.id())
-        .filter(
-            entry ->
-                entry.job().kind() == kind
-                    && !entry.job().isStagedExport()
-                    && entry.job().table().account().equals(caller.account())
-                    && entry.job().arn().equals(arn.text()));
+        .filter(entry ->
+            entry.job().kind() == kind
+                && !entry.job().isStagedExport()
+                && entry.job().table().account().equals(caller.account())
+                && entry.job().arn().equals(arn.text()));
   }
 
   private Operation describing(Kind kind, String noun, ErrorType notFound) {
@@ -206,9 +202,8 @@ final class TransferOperations {
           context ->
               describe(
                   find(caller, arn, kind)
-                      .orElseThrow(
-                          () ->
-                              new ServiceException(notFound, noun + " not found: " + arn.text()))));
+                      .orElseThrow(() ->
+                          new ServiceException(notFound, noun + " not found: " + arn.text()))));
     };
   }
 

@@ -240,14 +240,13 @@ final class SeedFiles {
     JsonFile json = JsonFile.inspect(file);
     if (json.layout() == JsonLayout.BATCH) {
       json.tables()
-          .forEach(
-              (table, line) ->
-                  items.add(
-                      new Items(
-                          Kind.BATCH,
-                          byName.path(),
-                          keep(file + ", line " + line),
-                          List.of(keep(table)))));
+          .forEach((table, line) ->
+              items.add(
+                  new Items(
+                      Kind.BATCH,
+                      byName.path(),
+                      keep(file + ", line " + line),
+                      List.of(keep(table)))));
     } else if (json.layout() == JsonLayout.DEFINITIONS && nameOf(file).matches("(?i).*\\.json")) {
       readDefinitions(file);
     } else {

@@ -190,12 +190,11 @@ public final class Seeder implements Seeds {
     return host.locate(row)
         .filter(LocatedTable::isLive)
         .map(LocatedTable::definition)
-        .map(
-            table ->
-                table.status() == TableStatus.CREATING
-                    && table.dueAt() == null
-                    && !table.isMigrating()
-                    && !service.jobs().isBeingLoaded(table.id()))
+        .map(table ->
+            table.status() == TableStatus.CREATING
+                && table.dueAt() == null
+                && !table.isMigrating()
+                && !service.jobs().isBeingLoaded(table.id()))
         .orElse(true);
   }
 
@@ -203,11 +202,10 @@ public final class Seeder implements Seeds {
   private boolean exists(SeedTable table) {
     service
         .jobs()
-        .active(
-            job ->
-                isLocalImport(job)
-                    && job.table().account().equals(ACCOUNT)
-                    && job.table().name().equals(table.name()))
+        .active(job ->
+            isLocalImport(job)
+                && job.table().account().equals(ACCOUNT)
+                && job.table().name().equals(table.name()))
         .forEach(job -> jobs.await(job.id(), running -> true));
     return awaitSettled(table.name());
   }
@@ -276,23 +274,22 @@ public final class Seeder implements Seeds {
       throw ServiceException.validation(
           "Only a lone server with --dev can be reset. Nothing was changed.");
     }
-    return inTurn(
-        () -> {
-          Seed seed = readOwnSeed();
-          host.catalog(DevelopmentInstance.NAME).values().stream()
-              .filter(table -> table.isLive() && accounts.test(table.definition().account()))
-              .forEach(DevelopmentInstance::requireDiscardable);
-          try {
-            return replaceAll(accounts, seed);
-          } catch (StorageException | ServiceException | FeatureException | AdminException e) {
-            String problem = "The reset has stopped halfway. Repeat it.";
-            LOG.warn("A reset has stopped halfway: {}", e.getMessage());
-            throw new ServiceException(
-                ErrorType.INTERNAL_SERVER_ERROR,
-                problem + " Cause: " + e.getMessage(),
-                problem + " The server's log has the cause.");
-          }
-        });
+    return inTurn(() -> {
+      Seed seed = readOwnSeed();
+      host.catalog(DevelopmentInstance.NAME).values().stream()
+          .filter(table -> table.isLive() && accounts.test(table.definition().account()))
+          .forEach(DevelopmentInstance::requireDiscardable);
+      try {
+        return replaceAll(accounts, seed);
+      } catch (StorageException | ServiceException | FeatureException | AdminException e) {
+        String problem = "The reset has stopped halfway. Repeat it.";
+        LOG.warn("A reset has stopped halfway: {}", e.getMessage());
+        throw new ServiceException(
+            ErrorType.INTERNAL_SERVER_ERROR,
+            problem + " Cause: " + e.getMessage(),
+            problem + " The server's log has the cause.");
+      }
+    });
   }
 
   private Seed readOwnSeed() {
@@ -353,11 +350,10 @@ public final class Seeder implements Seeds {
 
   @Override
   public boolean hasLastingState() {
-    return run(
-        () ->
-            service.jobs().all().stream().anyMatch(entry -> !isLocalImport(entry.job()))
-                || !service.continuous().status().isEmpty()
-                || !service.stores().store().folders("").isEmpty());
+    return run(() ->
+        service.jobs().all().stream().anyMatch(entry -> !isLocalImport(entry.job()))
+            || !service.continuous().status().isEmpty()
+            || !service.stores().store().folders("").isEmpty());
   }
 
   /** Seeds load through such jobs, which ListImports does not show. */

@@ -51,21 +51,20 @@ public interface ReadableStore {
   /** Like {@link #get(String)}, but also fails if the object has more than {@code maxBytes}. */
   default Optional<Bytes> get(String key, int maxBytes) {
     return open(key)
-        .map(
-            in -> {
-              try (in) {
-                byte[] content = in.readNBytes(Math.min(maxBytes, HeapLimit.FILE_BYTES));
-                if (in.read() < 0) {
-                  return Bytes.wrap(content);
-                }
-                throw maxBytes < HeapLimit.FILE_BYTES
-                    ? new BackupException(
-                        "The file " + key + " is too large: it has over " + maxBytes + " bytes.")
-                    : HeapLimit.exceededBy("The file " + key);
-              } catch (IOException e) {
-                throw new BackupException("Cannot read " + key + ": " + e.getMessage(), true, e);
-              }
-            });
+        .map(in -> {
+          try (in) {
+            byte[] content = in.readNBytes(Math.min(maxBytes, HeapLimit.FILE_BYTES));
+            if (in.read() < 0) {
+              return Bytes.wrap(content);
+            }
+            throw maxBytes < HeapLimit.FILE_BYTES
+                ? new BackupException(
+                    "The file " + key + " is too large: it has over " + maxBytes + " bytes.")
+                : HeapLimit.exceededBy("The file " + key);
+          } catch (IOException e) {
+            throw new BackupException("Cannot read " + key + ": " + e.getMessage(), true, e);
+          }
+        });
   }
 
   /** Returns a key or prefix unchanged, provided that it cannot lead outside the store. */

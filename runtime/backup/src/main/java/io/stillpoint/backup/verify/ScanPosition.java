@@ -15,9 +15,8 @@ import org.jspecify.annotations.Nullable;
 public record ScanPosition(int space, @Nullable EntryKey from) {
   /** Stores a position within another record. */
   public static final FieldType<ScanPosition> FIELD =
-      FieldType.objectOf(
-          fields ->
-              new ScanPosition(
-                  fields.required("space", INT, ScanPosition::space),
-                  fields.optional("from", HEX_KEY, ScanPosition::from)));
+      FieldType.objectOf(fields ->
+          new ScanPosition(
+              fields.required("space", INT, ScanPosition::space),
+              fields.optional("from", HEX_KEY, ScanPosition::from)));
 }

@@ -240,11 +240,10 @@ class ArchiverTest {
     fallBehind(3);
     CountDownLatch allStarted = new CountDownLatch(3);
 
-    runLargePass(
-        key -> {
-          allStarted.countDown();
-          Waits.await(allStarted);
-        });
+    runLargePass(key -> {
+      allStarted.countDown();
+      Waits.await(allStarted);
+    });
 
     assertEquals(0, allStarted.getCount());
   }
@@ -406,9 +405,8 @@ class ArchiverTest {
     assertEquals(
         days.subList(5, 7),
         days.stream()
-            .filter(
-                day ->
-                    archive.window(clock.instant()).orElseThrow().contains(day.archive().latest()))
+            .filter(day ->
+                archive.window(clock.instant()).orElseThrow().contains(day.archive().latest()))
             .toList());
     clock.advance(Duration.ofDays(4));
     ArchiveCleaner.clean(TestStores.unchecked(stores), Set.of(archive.folder()), clock.instant());

@@ -185,13 +185,12 @@ class CutTest {
   /** Adds a batch that puts an item twice, so that a file can end within it, to some logs. */
   private static void write(String key, int timestamp, Map<Log, Integer> times) {
     WriteId id = batch(timestamp, List.of()).id();
-    times.forEach(
-        (log, time) -> {
-          List<TableId> others =
-              times.keySet().stream().filter(each -> each != log).map(each -> each.table).toList();
-          ItemVersion version = version(key, item(key), time, new ItemVersion.Batch(id, others));
-          log.versions.addAll(List.of(version, version));
-        });
+    times.forEach((log, time) -> {
+      List<TableId> others =
+          times.keySet().stream().filter(each -> each != log).map(each -> each.table).toList();
+      ItemVersion version = version(key, item(key), time, new ItemVersion.Batch(id, others));
+      log.versions.addAll(List.of(version, version));
+    });
   }
 
   private static ItemVersion.Batch batch(int timestamp, List<TableId> others) {

@@ -120,11 +120,9 @@ class HostileSeedTest {
     private Reader() {}
 
     public static void main(String... args) throws IOException {
-      SmallHeap.serve(
-          path ->
-              Seed.read(
-                      List.of(Path.of(path)), new Parameters("eu-west-1", Map.of()), table -> null)
-                  .toString());
+      SmallHeap.serve(path ->
+          Seed.read(List.of(Path.of(path)), new Parameters("eu-west-1", Map.of()), table -> null)
+              .toString());
     }
   }
 }

@@ -147,14 +147,13 @@ public final class CloneFindings implements FindingSource {
     Map<String, InstanceRecord> registered = metadata.call(Timelines::readAll);
     Set<String> kept = new HashSet<>();
     Set<String> disowned = new HashSet<>();
-    registered.forEach(
-        (name, record) -> {
-          if (record.addresses().stream().allMatch(Addresses::isInDataFolder)) {
-            kept.add(name);
-          } else if (!metadata.isHome(name)) {
-            disowned.add(name);
-          }
-        });
+    registered.forEach((name, record) -> {
+      if (record.addresses().stream().allMatch(Addresses::isInDataFolder)) {
+        kept.add(name);
+      } else if (!metadata.isHome(name)) {
+        disowned.add(name);
+      }
+    });
     UnconfirmedMove begun = new UnconfirmedMove(move.from(), move.stamp(), true);
     timelines.amendHome(move, home -> home.withMove(begun).disowning(disowned), deadline());
     // First the new ID, so that nothing is ever revoked or signed in the original's name.

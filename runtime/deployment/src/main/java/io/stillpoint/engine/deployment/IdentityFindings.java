@@ -92,9 +92,8 @@ public final class IdentityFindings implements FindingSource {
     Remedy.Kind kind = risk.isPresent() ? Remedy.Kind.CHOICE : Remedy.Kind.DISCARDS_WRITES;
     Remedy accept = new Remedy("accept", risk.orElse(loss), kind, () -> overrule(seen));
     return seen.objection()
-        .map(
-            any ->
-                new Finding("database/" + seen.name(), seen.reason().orElse(""), List.of(accept)));
+        .map(any ->
+            new Finding("database/" + seen.name(), seen.reason().orElse(""), List.of(accept)));
   }
 
   private void overrule(InstanceProperties planned) {

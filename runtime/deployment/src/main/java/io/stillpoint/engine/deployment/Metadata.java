@@ -116,20 +116,18 @@ public final class Metadata {
    */
   public void replace(
       MetadataCollection collection, String key, Optional<VersionedRow> read, Bytes value) {
-    call(
-        (store, deadline) ->
-            read.isEmpty()
-                ? Rows.of(store).create(collection, key, value, deadline)
-                : Rows.of(store).update(collection, key, read.get().revision(), value, deadline));
+    call((store, deadline) ->
+        read.isEmpty()
+            ? Rows.of(store).create(collection, key, value, deadline)
+            : Rows.of(store).update(collection, key, read.get().revision(), value, deadline));
   }
 
   public void delete(MetadataCollection collection, String key) {
     try (Lease<CoordinationStore> lease = lease()) {
       get(collection, key)
-          .ifPresent(
-              row ->
-                  Rows.of(lease.service())
-                      .delete(collection, key, row.revision(), Deadline.after(TIMEOUT)));
+          .ifPresent(row ->
+              Rows.of(lease.service())
+                  .delete(collection, key, row.revision(), Deadline.after(TIMEOUT)));
     }
   }
 

@@ -52,9 +52,8 @@ public final class RollbackCheck implements HealthCheck, MetricSource {
     }
     String warnings =
         instances().stream()
-            .flatMap(
-                instance ->
-                    Stream.concat(rollback(instance).stream(), overdueStamp(instance).stream()))
+            .flatMap(instance ->
+                Stream.concat(rollback(instance).stream(), overdueStamp(instance).stream()))
             .collect(Collectors.joining(" "));
     return warnings.isEmpty()
         ? new Result(Result.Status.OK, "No unacknowledged rollback")
@@ -86,13 +85,12 @@ public final class RollbackCheck implements HealthCheck, MetricSource {
   @Override
   public List<Metric> metrics() {
     return instances().stream()
-        .map(
-            instance ->
-                new Metric(
-                    "backend_rolled_back",
-                    "1 from a rollback of the database until an operator acknowledges it",
-                    Map.of("backend_instance", instance),
-                    rollback(instance).isPresent() ? 1 : 0))
+        .map(instance ->
+            new Metric(
+                "backend_rolled_back",
+                "1 from a rollback of the database until an operator acknowledges it",
+                Map.of("backend_instance", instance),
+                rollback(instance).isPresent() ? 1 : 0))
         .toList();
   }
 

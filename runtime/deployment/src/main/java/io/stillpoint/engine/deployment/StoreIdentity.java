@@ -107,11 +107,10 @@ record StoreIdentity(
     String id = random();
     Set<String> inherited = new HashSet<>(Set.of(home.join(id, deadline)));
     inherited.remove(id);
-    previous.ifPresent(
-        before -> {
-          inherited.add(before.deployment);
-          inherited.addAll(before.inherited);
-        });
+    previous.ifPresent(before -> {
+      inherited.add(before.deployment);
+      inherited.addAll(before.inherited);
+    });
     StoreIdentity created =
         new StoreIdentity(
             previous.map(StoreIdentity::format).orElse(DataFormat.LATEST),

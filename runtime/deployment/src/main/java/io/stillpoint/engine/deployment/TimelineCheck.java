@@ -322,9 +322,8 @@ final class TimelineCheck {
   }
 
   private void createRow(InstanceRecord record) {
-    target.call(
-        store ->
-            Rows.of(store).create(Timelines.COLLECTION, target.name(), record.encode(), deadline));
+    target.call(store ->
+        Rows.of(store).create(Timelines.COLLECTION, target.name(), record.encode(), deadline));
     witness.set(record);
   }
 
@@ -479,15 +478,10 @@ final class TimelineCheck {
   }
 
   private void register(Reading reading, InstanceRecord next) {
-    target.call(
-        store ->
-            Rows.of(store)
-                .update(
-                    Timelines.COLLECTION,
-                    target.name(),
-                    reading.revision(),
-                    next.encode(),
-                    deadline));
+    target.call(store ->
+        Rows.of(store)
+            .update(
+                Timelines.COLLECTION, target.name(), reading.revision(), next.encode(), deadline));
     witness.set(next);
   }
 

@@ -57,9 +57,8 @@ public final class VersionFindings implements FindingSource {
   @Override
   public List<Finding> findings() {
     return backends.instances().stream()
-        .flatMap(
-            instance ->
-                rejectedVersion(instance).map(version -> finding(instance, version)).stream())
+        .flatMap(instance ->
+            rejectedVersion(instance).map(version -> finding(instance, version)).stream())
         .toList();
   }
 

@@ -251,13 +251,12 @@ public final class VersionGate {
       var unused =
           outcome
               .catalog()
-              .thenRun(
-                  () -> {
-                    if (outcome.equals(results.tested.get())
-                        && outcome.resultSoFar() instanceof CompatibilityResult.Passed) {
-                      lastVersion(name).setWithoutSync(version);
-                    }
-                  });
+              .thenRun(() -> {
+                if (outcome.equals(results.tested.get())
+                    && outcome.resultSoFar() instanceof CompatibilityResult.Passed) {
+                  lastVersion(name).setWithoutSync(version);
+                }
+              });
     }
 
     /** A failure is final, because a version that fails only sometimes would pass in the end. */

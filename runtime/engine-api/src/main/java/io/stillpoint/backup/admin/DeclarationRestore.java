@@ -129,9 +129,8 @@ public final class DeclarationRestore {
 
   private static boolean recoversTable(Plan plan, RecoveryTarget.Trigger trigger) {
     return plan.tables().stream()
-        .filter(
-            table ->
-                table.account().equals(trigger.account()) && table.table().equals(trigger.table()))
+        .filter(table ->
+            table.account().equals(trigger.account()) && table.table().equals(trigger.table()))
         .anyMatch(table -> table.action() != Action.SKIP && table.action() != Action.BLOCKED);
   }
 

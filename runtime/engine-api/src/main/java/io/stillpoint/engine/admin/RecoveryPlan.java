@@ -172,13 +172,12 @@ public record RecoveryPlan(List<Section> sections) {
   public static String code(List<Step> steps) {
     String digests =
         steps.stream()
-            .flatMap(
-                step ->
-                    Stream.of(
-                        step.subject(),
-                        step.remedy().name(),
-                        step.remedy().kind().name(),
-                        step.remedy().effect()))
+            .flatMap(step ->
+                Stream.of(
+                    step.subject(),
+                    step.remedy().name(),
+                    step.remedy().kind().name(),
+                    step.remedy().effect()))
             .map(part -> Bytes.utf8(part).sha256().hex())
             .collect(Collectors.joining());
     return Bytes.utf8(digests).sha256().slice(0, CODE_BYTES).hex();

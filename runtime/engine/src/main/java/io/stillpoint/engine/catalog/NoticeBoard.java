@@ -194,10 +194,8 @@ final class NoticeBoard {
     try {
       return storage
           .describe(STAMPS, deadline)
-          .orElseGet(
-              () ->
-                  storage.create(
-                      SystemTables.creation(SystemTables.STAMPS, clock.instant()), deadline))
+          .orElseGet(() ->
+              storage.create(SystemTables.creation(SystemTables.STAMPS, clock.instant()), deadline))
           .at();
     } catch (OutcomeUnknownException e) {
       throw failure(Throwables.message(e));
@@ -281,10 +279,9 @@ final class NoticeBoard {
     Set<Closure> closed = new HashSet<>(own.closed());
     return notices.values().stream()
         .filter(notice -> !open.contains(notice.table()))
-        .filter(
-            notice ->
-                notice.covers(Duration.ZERO)
-                    || notice.closure().filter(closure -> !closed.contains(closure)).isPresent())
+        .filter(notice ->
+            notice.covers(Duration.ZERO)
+                || notice.closure().filter(closure -> !closed.contains(closure)).isPresent())
         .toList();
   }
 

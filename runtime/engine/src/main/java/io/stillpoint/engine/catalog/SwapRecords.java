@@ -76,10 +76,8 @@ public final class SwapRecords {
   /** Stores a modified record if its revision is still current, and returns the stored version. */
   public SwapRecord update(SwapRecord record) {
     return decode(
-        call(
-            (rows, deadline) ->
-                rows.update(
-                    COLLECTION, record.key(), record.revision(), record.encode(), deadline)));
+        call((rows, deadline) ->
+            rows.update(COLLECTION, record.key(), record.revision(), record.encode(), deadline)));
   }
 
   public void delete(SwapRecord record) {

@@ -238,12 +238,11 @@ public final class TableAccess {
     } catch (ServiceException unavailable) {
       return tables
           .findRelocated(table, deadline)
-          .orElseGet(
-              () -> {
-                // Throws the error that names the instance, unless the instance has returned.
-                backends.lease(table.instance()).close();
-                return table;
-              });
+          .orElseGet(() -> {
+            // Throws the error that names the instance, unless the instance has returned.
+            backends.lease(table.instance()).close();
+            return table;
+          });
     }
   }
 

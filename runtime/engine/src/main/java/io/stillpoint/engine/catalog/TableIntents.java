@@ -32,16 +32,15 @@ public final class TableIntents {
   public Optional<TableIntent> begin(TableIntent intent, Deadline deadline) {
     try (Lease<CoordinationStore> lease = metadata.lease()) {
       Intents.BeginResult result =
-          lease.call(
-              store ->
-                  store
-                      .intents()
-                      .begin(
-                          intent.key(),
-                          intent.scope(),
-                          intent.kind().operation(),
-                          intent.payload(),
-                          deadline));
+          lease.call(store ->
+              store
+                  .intents()
+                  .begin(
+                      intent.key(),
+                      intent.scope(),
+                      intent.kind().operation(),
+                      intent.payload(),
+                      deadline));
       // Only table intents use this scope, so the holder always decodes.
       return result instanceof Intents.BeginResult.Busy busy
           ? Optional.of(requireNonNull(TableIntent.of(busy.holder())))

@@ -60,11 +60,10 @@ final class TableReloadLoop<H, T> {
   CompletionStage<T> run(@Nullable H cached, Supplier<H> open) {
     loader = cached == null ? open : null;
     span = timer.begin(Phase.DATABASE);
-    return Stages.loop(
-            () ->
-                loader == null
-                    ? attempt(requireNonNull(cached))
-                    : Stages.offload(workers, loader).thenCompose(this::attempt))
+    return Stages.loop(() ->
+            loader == null
+                ? attempt(requireNonNull(cached))
+                : Stages.offload(workers, loader).thenCompose(this::attempt))
         .whenComplete((done, failure) -> span.end())
         .thenApply(done -> result);
   }
@@ -72,23 +71,22 @@ final class TableReloadLoop<H, T> {
   /** Makes one attempt and yields whether another is needed. */
   private CompletionStage<Boolean> attempt(H handles) {
     return Stages.call(() -> attempt.apply(handles))
-        .handle(
-            (value, thrown) -> {
-              if (thrown == null) {
-                result = value;
-                return false;
-              }
-              RuntimeException failure = Stages.unchecked(thrown);
-              if (!needsReload.test(failure)) {
-                throw failure;
-              }
-              // A validation error is only checked against the latest definition.
-              if (!(failure instanceof ServiceException)) {
-                span.end();
-                span = timer.begin(Phase.RETRY);
-              }
-              loader = () -> reload.apply(handles, failure);
-              return true;
-            });
+        .handle((value, thrown) -> {
+          if (thrown == null) {
+            result = value;
+            return false;
+          }
+          RuntimeException failure = Stages.unchecked(thrown);
+          if (!needsReload.test(failure)) {
+            throw failure;
+          }
+          // A validation error is only checked against the latest definition.
+          if (!(failure instanceof ServiceException)) {
+            span.end();
+            span = timer.begin(Phase.RETRY);
+          }
+          loader = () -> reload.apply(handles, failure);
+          return true;
+        });
   }
 }

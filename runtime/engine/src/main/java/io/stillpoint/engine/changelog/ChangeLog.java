@@ -294,9 +294,8 @@ public record ChangeLog(
     List<Change> failed =
         commit(
             entries.stream()
-                .map(
-                    entry ->
-                        Change.delete(table.id(), space, entry.key(), Expectation.unchanged(entry)))
+                .map(entry ->
+                    Change.delete(table.id(), space, entry.key(), Expectation.unchanged(entry)))
                 .toList());
     return failed.isEmpty() ? entries.get(entries.size() - 1).key().next() : from;
   }

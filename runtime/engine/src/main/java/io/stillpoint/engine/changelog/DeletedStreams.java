@@ -114,9 +114,8 @@ public final class DeletedStreams {
     }
     Flush.run(backends, sealed.instance(), deadline);
     Bytes value = Row.CODEC.encode(new Row(sealed.instance(), table));
-    streams.forEach(
-        stream ->
-            metadata.add(COLLECTION, key(table.account(), table.name(), stream.label()), value));
+    streams.forEach(stream ->
+        metadata.add(COLLECTION, key(table.account(), table.name(), stream.label()), value));
     return true;
   }
 
@@ -211,10 +210,9 @@ public final class DeletedStreams {
               .service()
               .describe(holderOf(table.definition()).id(), deadline)
               .filter(holder -> holder.state() == TableState.LIVE)
-              .map(
-                  holder ->
-                      new ChangeLog(
-                          handle, lease.service(), () -> deadline, new HeadLocator(), holder.at()))
+              .map(holder ->
+                  new ChangeLog(
+                      handle, lease.service(), () -> deadline, new HeadLocator(), holder.at()))
               .filter(log -> log.read(HeadLocator.ROOT) != null)
               .orElseThrow(TableDirectory::notFound));
     }
@@ -235,9 +233,8 @@ public final class DeletedStreams {
     backends.instances().stream()
         .filter(InstanceState::isServing)
         .map(InstanceState::name)
-        .forEach(
-            instance ->
-                attempt("'" + instance + "'", () -> dropHolders(backends.unleased(instance))));
+        .forEach(instance ->
+            attempt("'" + instance + "'", () -> dropHolders(backends.unleased(instance))));
   }
 
   private void dropHolders(StorageEngine storage) {

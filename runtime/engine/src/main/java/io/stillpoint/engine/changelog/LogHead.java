@@ -87,12 +87,11 @@ public record LogHead(
                 + TRIMMED_ENTRY_BYTES * trimmed.size());
     out.put(FORMAT).putLong(first).putLong(next).putLong(time).putLong(mark).putLong(consumed);
     out.putInt(nonce).putInt(trimmed.size());
-    trimmed.forEach(
-        (shard, end) ->
-            out.putLong(shard.stream())
-                .putInt(shard.shard())
-                .putLong(end.position())
-                .putInt(end.nonce()));
+    trimmed.forEach((shard, end) ->
+        out.putLong(shard.stream())
+            .putInt(shard.shard())
+            .putLong(end.position())
+            .putInt(end.nonce()));
     streams.forEach((id, span) -> out.putLong(id).putLong(span.start()).putLong(span.end()));
     return Bytes.wrap(out.array());
   }

@@ -58,11 +58,10 @@ public final class Sequencer {
       Caffeine.newBuilder()
           .expireAfterAccess(Duration.ofHours(1))
           .executor(Runnable::run)
-          .build(
-              table ->
-                  new Sizers(
-                      BatchSizer.startingAt(INITIAL_RECORDS, SequencerPass.MAX_RECORDS),
-                      BatchSizer.startingAt(MAX_TRIMMED_CHUNKS, MAX_TRIMMED_CHUNKS)));
+          .build(table ->
+              new Sizers(
+                  BatchSizer.startingAt(INITIAL_RECORDS, SequencerPass.MAX_RECORDS),
+                  BatchSizer.startingAt(MAX_TRIMMED_CHUNKS, MAX_TRIMMED_CHUNKS)));
 
   private record Sizers(BatchSizer records, BatchSizer trimmedChunks) {}
 

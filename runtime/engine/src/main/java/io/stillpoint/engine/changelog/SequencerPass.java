@@ -208,15 +208,11 @@ final class SequencerPass {
         time = Math.max(time, key.time());
         batch.forEach(this::append);
       }
-      batch.forEach(
-          entry ->
-              changes.add(
-                  Change.delete(
-                          log.table().id(),
-                          Spaces.PENDING,
-                          entry.key(),
-                          Expectation.unchanged(entry))
-                      .ownedBy(head.key())));
+      batch.forEach(entry ->
+          changes.add(
+              Change.delete(
+                      log.table().id(), Spaces.PENDING, entry.key(), Expectation.unchanged(entry))
+                  .ownedBy(head.key())));
       consumed += batch.size();
     }
     endChunk();

@@ -55,18 +55,16 @@ public final class CollectionMetrics {
     tables.values().forEach(collections -> writes.addAll(collections.values()));
     List<CollectionSizes.Key> keys =
         writes.stream()
-            .map(
-                write ->
-                    new CollectionSizes.Key(write.table().definition(), write.key().partition()))
+            .map(write ->
+                new CollectionSizes.Key(write.table().definition(), write.key().partition()))
             .toList();
     return sizes
         .estimate(keys, context)
-        .thenAccept(
-            bytes -> {
-              for (int i = 0; i < writes.size(); i++) {
-                estimates.put(writes.get(i), bytes.get(i));
-              }
-            });
+        .thenAccept(bytes -> {
+          for (int i = 0; i < writes.size(); i++) {
+            estimates.put(writes.get(i), bytes.get(i));
+          }
+        });
   }
 
   public boolean isEmpty() {
@@ -81,11 +79,10 @@ public final class CollectionMetrics {
   /** Writes the member for a batch or transaction: an array of collections for each table. */
   public void writeByTable(JsonWriter out) {
     out.name("ItemCollectionMetrics").object();
-    tables.forEach(
-        (table, writes) -> {
-          write(out.name(table.requested()).array(), writes);
-          out.endArray();
-        });
+    tables.forEach((table, writes) -> {
+      write(out.name(table.requested()).array(), writes);
+      out.endArray();
+    });
     out.endObject();
   }
 

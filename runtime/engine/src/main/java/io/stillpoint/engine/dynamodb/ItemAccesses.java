@@ -67,10 +67,9 @@ public record ItemAccesses(RequestContext shared) {
   /** The start key needs no check, because the reader rejects one outside the queried partition. */
   public Access query(PageSpec spec, KeyConditions keys) {
     return page("Query", spec)
-        .withTableContext(
-            table ->
-                ItemContexts.partition(spec.queriedKey(table), keys)
-                    .or(attributes(table, spec, keys.attributes())));
+        .withTableContext(table ->
+            ItemContexts.partition(spec.queriedKey(table), keys)
+                .or(attributes(table, spec, keys.attributes())));
   }
 
   private Access page(String action, PageSpec spec) {
@@ -100,9 +99,8 @@ public record ItemAccesses(RequestContext shared) {
     return Access.table(name, ref)
         .with(shared)
         .with(ItemContexts.attributes(names -> actions.forEach(names::add)))
-        .withTableContext(
-            table ->
-                ItemContexts.leadingKeys(table, actions.stream().map(ItemAction::key).toList()));
+        .withTableContext(table ->
+            ItemContexts.leadingKeys(table, actions.stream().map(ItemAction::key).toList()));
   }
 
   private static String nameOf(ItemAction action) {

@@ -153,9 +153,8 @@ final class ClaimedJob implements Runnable {
             .jobs()
             .find(id(), JobRunner.defaultDeadline())
             .filter(job -> job.state() == Job.State.CLAIMED && !job.cancelled())
-            .filter(
-                job ->
-                    job.generation() == token().generation() && job.owner().equals(token().owner()))
+            .filter(job ->
+                job.generation() == token().generation() && job.owner().equals(token().owner()))
             .isPresent();
       }
     }

@@ -169,14 +169,13 @@ public final class JobAdmin implements Jobs, MetricSource {
     jobs.stream()
         .collect(
             Collectors.groupingBy(job -> Map.of("kind", job.kind(), "state", job.state().name())))
-        .forEach(
-            (labels, group) ->
-                metrics.add(
-                    new Metric(
-                        "jobs",
-                        "Unfinished jobs and those that ended in the last day",
-                        labels,
-                        group.size())));
+        .forEach((labels, group) ->
+            metrics.add(
+                new Metric(
+                    "jobs",
+                    "Unfinished jobs and those that ended in the last day",
+                    labels,
+                    group.size())));
     long waiting =
         jobs.stream()
             .filter(

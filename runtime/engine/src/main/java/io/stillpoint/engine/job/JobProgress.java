@@ -56,20 +56,18 @@ record JobProgress(
           null);
 
   private static final FieldType<Problem> PROBLEM =
-      objectOf(
-          fields ->
-              new Problem(
-                  fields.required("code", enumOf(Problem.Code.class), Problem::code),
-                  fields.required("clientText", TEXT, Problem::clientText),
-                  fields.required("operatorText", TEXT, Problem::operatorText)));
+      objectOf(fields ->
+          new Problem(
+              fields.required("code", enumOf(Problem.Code.class), Problem::code),
+              fields.required("clientText", TEXT, Problem::clientText),
+              fields.required("operatorText", TEXT, Problem::operatorText)));
 
   private static final FieldType<Outcome> OUTCOME =
-      objectOf(
-          fields ->
-              new Outcome(
-                  fields.required("stage", enumOf(Stage.class), Outcome::stage),
-                  fields.required("problem", PROBLEM, Outcome::problem),
-                  fields.required("time", EPOCH_MILLIS, Outcome::time)));
+      objectOf(fields ->
+          new Outcome(
+              fields.required("stage", enumOf(Stage.class), Outcome::stage),
+              fields.required("problem", PROBLEM, Outcome::problem),
+              fields.required("time", EPOCH_MILLIS, Outcome::time)));
 
   static final Layout<JobProgress> LAYOUT =
       fields ->

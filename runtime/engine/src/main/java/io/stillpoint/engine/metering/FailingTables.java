@@ -214,12 +214,11 @@ public final class FailingTables {
   private Optional<Metric> metric(String account, String table) {
     return locator
         .healthyInstance(account, table)
-        .map(
-            instance ->
-                new Metric(
-                    "table_failing",
-                    "Whether the table's requests keep failing with server errors",
-                    Map.of("account", account, "table", table, "backend_instance", instance),
-                    1));
+        .map(instance ->
+            new Metric(
+                "table_failing",
+                "Whether the table's requests keep failing with server errors",
+                Map.of("account", account, "table", table, "backend_instance", instance),
+                1));
   }
 }

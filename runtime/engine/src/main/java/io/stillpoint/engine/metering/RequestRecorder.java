@@ -96,10 +96,8 @@ public final class RequestRecorder implements RequestListener {
 
   public List<RequestCounts> counts() {
     List<RequestCounts> counts = new ArrayList<>();
-    byInstanceAndOperation.forEach(
-        (instance, byOperation) ->
-            byOperation.forEach(
-                (operation, series) -> counts.add(series.read(operation, instance))));
+    byInstanceAndOperation.forEach((instance, byOperation) ->
+        byOperation.forEach((operation, series) -> counts.add(series.read(operation, instance))));
     return counts;
   }
 
@@ -119,10 +117,8 @@ public final class RequestRecorder implements RequestListener {
 
     RequestCounts read(String operation, String instance) {
       List<RequestCounts.ErrorCount> failed = new ArrayList<>();
-      errors.forEach(
-          (type, count) ->
-              failed.add(
-                  new RequestCounts.ErrorCount(type.shortName(), type.status(), count.sum())));
+      errors.forEach((type, count) ->
+          failed.add(new RequestCounts.ErrorCount(type.shortName(), type.status(), count.sum())));
       return new RequestCounts(
           operation,
           instance,

@@ -122,10 +122,9 @@ public final class LogicalCopy extends PagedSnapshot {
             .describe(opened.stored().id(), TableData.defaultDeadline())
             .map(stored -> LocatedTable.of(opened.instance(), stored))
             .filter(table -> table.serves() && table.cutoverNumber() == opened.cutoverNumber())
-            .orElseThrow(
-                () ->
-                    new SnapshotExpiredException(
-                        "the table was deleted or moved to another instance during the logical copy"));
+            .orElseThrow(() ->
+                new SnapshotExpiredException(
+                    "the table was deleted or moved to another instance during the logical copy"));
       }
     }
   }

@@ -148,10 +148,9 @@ public final class SnapshotSource {
     return Retry.onResult()
         .atMost(MAX_OPEN_ATTEMPTS)
         .callUntil(() -> tryOpen(row, purpose, anyOrder, limit, slot), Optional::isPresent)
-        .orElseThrow(
-            () ->
-                new TransientException(
-                    "Table '" + table + "' is moving to another instance. Try again."));
+        .orElseThrow(() ->
+            new TransientException(
+                "Table '" + table + "' is moving to another instance. Try again."));
   }
 
   /** Returns empty if a swap cut over after the table was located. */

@@ -142,7 +142,8 @@ class KeyPrincipalTest extends RoleFixture {
     String trust =
         """
         {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "sts:AssumeRole",
-         "Principal": {"AWS": "arn:aws:iam::000000000000:user/deployer"}}}""";
+         "Principal": {"AWS": "arn:aws:iam::000000000000:user/deployer"}}}\
+        """;
     server
         .admin()
         .updateRole(

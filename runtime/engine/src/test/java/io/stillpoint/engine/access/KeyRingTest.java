@@ -170,9 +170,8 @@ class KeyRingTest {
     List<KeyRing> rings = IntStream.range(0, 6).mapToObj(i -> supplied("s" + i, VALID)).toList();
     CompletableFuture.allOf(
             rings.stream()
-                .map(
-                    ring ->
-                        CompletableFuture.runAsync(ring::refresh, task -> new Thread(task).start()))
+                .map(ring ->
+                    CompletableFuture.runAsync(ring::refresh, task -> new Thread(task).start()))
                 .toArray(CompletableFuture[]::new))
         .join();
     for (KeyRing ring : rings) {
@@ -217,9 +216,8 @@ class KeyRingTest {
             Map.of(ID, VALID + "/", SECRET, VALID),
             "/missing cannot be read",
             Map.of(ID, "APP", SECRET + "_FILE", "/missing"))
-        .forEach(
-            (reason, variables) ->
-                assertRefused(server("a", "", StartOptions.of(false, variables)), reason));
+        .forEach((reason, variables) ->
+            assertRefused(server("a", "", StartOptions.of(false, variables)), reason));
     Map<String, String> valid = Map.of(ID, "APP", SECRET, VALID);
     assertRefused(server("a", "", StartOptions.of(true, valid)), "cannot be combined");
     assertRefused(server("a", "file:/missing", StartOptions.of(false, valid)), "master key");

@@ -214,8 +214,9 @@ class ItemAccessesTest {
     request(
             QUERY,
             """
-        'TableName':'shop','KeyConditionExpression':'h = :h','FilterExpression':'a = b',
-        'ProjectionExpression':'c','ExpressionAttributeValues':{':h':{'N':'1'}}""")
+            'TableName':'shop','KeyConditionExpression':'h = :h','FilterExpression':'a = b',
+            'ProjectionExpression':'c','ExpressionAttributeValues':{':h':{'N':'1'}}\
+            """)
         .needs("Query")
         .has("LeadingKeys", "1")
         .has("Attributes", "a b c h r")
@@ -223,8 +224,9 @@ class ItemAccessesTest {
     request(
             QUERY,
             """
-        'TableName':'shop','IndexName':'multi','KeyConditionExpression':'h = :h AND n = :n AND b = :b',
-        'ExpressionAttributeValues':{':h':{'N':'1'},':n':{'N':'2'},':b':{'B':'/w=='}}""")
+            'TableName':'shop','IndexName':'multi','KeyConditionExpression':'h = :h AND n = :n AND b = :b',
+            'ExpressionAttributeValues':{':h':{'N':'1'},':n':{'N':'2'},':b':{'B':'/w=='}}\
+            """)
         .needs("Query/index/multi")
         .has("LeadingKeys", "/w==")
         .has("SecondPartitionKeyValues", "2")

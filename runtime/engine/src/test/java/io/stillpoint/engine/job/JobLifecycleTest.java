@@ -131,25 +131,23 @@ class JobLifecycleTest {
   @Test
   void failsJobThatKeepsStartingOver() {
     AtomicInteger attempts = new AtomicInteger();
-    run(
-        attempt -> {
-          attempt.save(new Step.Repeatable(Bytes.utf8("try " + attempts.incrementAndGet()), 5));
-          throw new TransientException("Away.");
-        });
+    run(attempt -> {
+      attempt.save(new Step.Repeatable(Bytes.utf8("try " + attempts.incrementAndGet()), 5));
+      throw new TransientException("Away.");
+    });
     assertEquals(Stage.FAILED, awaitEnd().state());
     assertEquals(3, attempts.get(), "one attempt that got further, and two that did not");
   }
 
   @Test
   void retriesJobThatGetsFurtherEachTime() {
-    run(
-        attempt -> {
-          if (attempt.checkpoint().length() == 3) {
-            return COMPLETED;
-          }
-          attempt.save(new Step.More(Bytes.utf8(attempt.checkpoint().utf8() + "x")));
-          throw new TransientException("Away.");
-        });
+    run(attempt -> {
+      if (attempt.checkpoint().length() == 3) {
+        return COMPLETED;
+      }
+      attempt.save(new Step.More(Bytes.utf8(attempt.checkpoint().utf8() + "x")));
+      throw new TransientException("Away.");
+    });
     assertEquals(Stage.COMPLETED, awaitEnd().state());
   }
 
@@ -196,11 +194,10 @@ class JobLifecycleTest {
     assertEquals(0, crashAfter(JobLifecycleTest::idle));
     assertEquals(
         1,
-        crashAfter(
-            attempt -> {
-              attempt.save(new Step.More(Bytes.utf8("further")));
-              return idle(attempt);
-            }));
+        crashAfter(attempt -> {
+          attempt.save(new Step.More(Bytes.utf8("further")));
+          return idle(attempt);
+        }));
     assertEquals(0, crashAfter(JobLifecycleTest::idle), "[BKP-3/progress-is-no-crash]");
     assertEquals(1, crashesSeenBy(LEASE, JobLifecycleTest::idle));
     runners.get(runners.size() - 1).close();
@@ -211,15 +208,14 @@ class JobLifecycleTest {
   void countsNoErrorAsCrash() {
     CountDownLatch added = new CountDownLatch(1);
     JobRunner runner =
-        run(
-            attempt -> {
-              attempt.beginRiskyWork();
-              await(added);
-              // Keeps this runner from retrying.
-              runners.get(0).interrupt();
-              Thread.interrupted();
-              throw new TransientException("Away.");
-            });
+        run(attempt -> {
+          attempt.beginRiskyWork();
+          await(added);
+          // Keeps this runner from retrying.
+          runners.get(0).interrupt();
+          Thread.interrupted();
+          throw new TransientException("Away.");
+        });
     added.countDown();
     await(
         "the job is released",
@@ -282,11 +278,10 @@ class JobLifecycleTest {
   @Test
   @Tag("BKP-7")
   void countsFailureAfterCancellationAsCanceled() {
-    run(
-        attempt -> {
-          store.cancel(ID);
-          throw new IllegalStateException("The table is gone.");
-        });
+    run(attempt -> {
+      store.cancel(ID);
+      throw new IllegalStateException("The table is gone.");
+    });
     assertEquals(Stage.CANCELED, awaitEnd().state());
   }
 
@@ -307,11 +302,10 @@ class JobLifecycleTest {
 
   @Test
   void keepsReasonOfWithdrawnJob() {
-    run(
-        attempt -> {
-          attempt.confirm();
-          return new Step.Blocked(Bytes.EMPTY, Duration.ofMillis(10));
-        });
+    run(attempt -> {
+      attempt.confirm();
+      return new Step.Blocked(Bytes.EMPTY, Duration.ofMillis(10));
+    });
     store.withdraw(ID, Bytes.EMPTY, DAMAGED);
     assertEquals("Damaged.", awaitEnd().problem().orElse(""));
     assertTrue(store.find(ID).orElseThrow().endedAs(Stage.FAILED));
@@ -346,11 +340,10 @@ class JobLifecycleTest {
             stop);
     await(stepping);
     JobRunner next =
-        run(
-            attempt -> {
-              takenOver.countDown();
-              return new Step.Blocked(Bytes.EMPTY, LEASE);
-            });
+        run(attempt -> {
+          takenOver.countDown();
+          return new Step.Blocked(Bytes.EMPTY, LEASE);
+        });
     await(
         "the former owner has dropped the job",
         () -> {

@@ -72,7 +72,8 @@ final class WriteMutants {
                     combined.members().get(i).result.completeExceptionally(e);
                   }
                 }
-                KeyLock lock ="""),
+                KeyLock lock =\
+                """),
         Mutant.ofEngine(
                 "returns the results from before a mismatch",
                 COMBINING + "reevaluatesAllAfterMismatch",

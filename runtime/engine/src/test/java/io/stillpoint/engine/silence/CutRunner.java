@@ -51,13 +51,12 @@ final class CutRunner implements AutoCloseable {
   /** Starts a cut once a lane is free. The result is how long the survivor needed. */
   CompletableFuture<Duration> start(Cut cut) {
     return CompletableFuture.supplyAsync(() -> inScene(scene -> scene.run(cut)), threads)
-        .whenComplete(
-            (waited, failure) ->
-                System.out.println(
-                    "Cut "
-                        + cut
-                        + ": "
-                        + (failure == null ? waited.toMillis() + " ms" : failure.getCause())));
+        .whenComplete((waited, failure) ->
+            System.out.println(
+                "Cut "
+                    + cut
+                    + ": "
+                    + (failure == null ? waited.toMillis() + " ms" : failure.getCause())));
   }
 
   private <T> T inScene(Function<Scene, T> action) {

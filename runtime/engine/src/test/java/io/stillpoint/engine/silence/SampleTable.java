@@ -51,12 +51,11 @@ final class SampleTable {
   SampleTable(Peer survivor, Shape shape) {
     this.survivor = survivor;
     stored = survivor.storage.create(define(shape), deadline());
-    KEYS.forEach(
-        key ->
-            send(
-                survivor,
-                "PutItem",
-                "{'TableName':'TABLE','Item':{'h':{'S':'" + key + "'},'g':{'S':'old'}}}"));
+    KEYS.forEach(key ->
+        send(
+            survivor,
+            "PutItem",
+            "{'TableName':'TABLE','Item':{'h':{'S':'" + key + "'},'g':{'S':'old'}}}"));
   }
 
   static NewTable define(Shape shape) {
@@ -117,14 +116,13 @@ final class SampleTable {
 
   /** Has the survivor add the attribute {@code survived} to both items. */
   void updateItems() {
-    KEYS.forEach(
-        key ->
-            send(
-                survivor,
-                "UpdateItem",
-                "{'TableName':'TABLE','Key':{'h':{'S':'"
-                    + key
-                    + "'}},'UpdateExpression':'SET survived = :s','ExpressionAttributeValues':{':s':{'BOOL':true}}}"));
+    KEYS.forEach(key ->
+        send(
+            survivor,
+            "UpdateItem",
+            "{'TableName':'TABLE','Key':{'h':{'S':'"
+                + key
+                + "'}},'UpdateExpression':'SET survived = :s','ExpressionAttributeValues':{':s':{'BOOL':true}}}"));
   }
 
   String item(String key) {

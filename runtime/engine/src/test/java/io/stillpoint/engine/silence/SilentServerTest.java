@@ -145,12 +145,11 @@ class SilentServerTest {
           runner
               .start(cut)
               .thenAccept(waited -> assertInTime(cut, waited))
-              .exceptionally(
-                  failure -> {
-                    failure.printStackTrace();
-                    failures.add(cut + ": " + failure.getCause());
-                    return null;
-                  }));
+              .exceptionally(failure -> {
+                failure.printStackTrace();
+                failures.add(cut + ": " + failure.getCause());
+                return null;
+              }));
     }
     runs.forEach(CompletableFuture::join);
     assertTrue(

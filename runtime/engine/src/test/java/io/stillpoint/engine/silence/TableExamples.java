@@ -146,13 +146,12 @@ final class TableExamples {
     server
         .storage
         .describe(id, deadline())
-        .ifPresent(
-            table -> {
-              if (table.state() == TableState.LIVE) {
-                use(server, table, items);
-              }
-              server.storage.delete(id, deadline());
-            });
+        .ifPresent(table -> {
+          if (table.state() == TableState.LIVE) {
+            use(server, table, items);
+          }
+          server.storage.delete(id, deadline());
+        });
     assertEquals(Optional.empty(), server.storage.describe(id, deadline()).map(StoredTable::state));
   }
 }

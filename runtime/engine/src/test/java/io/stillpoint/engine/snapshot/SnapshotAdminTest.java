@@ -323,11 +323,10 @@ class SnapshotAdminTest {
   }
 
   private Future<ExportSummary> startSlowExport() {
-    return threads.submit(
-        () ->
-            snapshots.export(
-                new ExportRequest(ACCOUNT, "Numbers", folder.resolve("a"), 100, false, false, 0),
-                progress -> true));
+    return threads.submit(() ->
+        snapshots.export(
+            new ExportRequest(ACCOUNT, "Numbers", folder.resolve("a"), 100, false, false, 0),
+            progress -> true));
   }
 
   private SnapshotSummary awaitListed() {
@@ -421,16 +420,13 @@ class SnapshotAdminTest {
             "absolute",
             folder.resolve("no/where"),
             "no folder");
-    errors.forEach(
-        (file, expected) -> {
-          AdminException rejected =
-              assertThrows(
-                  AdminException.class,
-                  () ->
-                      snapshots.export(
-                          ExportRequest.of(ACCOUNT, "Numbers", file), progress -> true));
-          assertTrue(rejected.getMessage().contains(expected), rejected.getMessage());
-        });
+    errors.forEach((file, expected) -> {
+      AdminException rejected =
+          assertThrows(
+              AdminException.class,
+              () -> snapshots.export(ExportRequest.of(ACCOUNT, "Numbers", file), progress -> true));
+      assertTrue(rejected.getMessage().contains(expected), rejected.getMessage());
+    });
     AdminException missing =
         assertThrows(
             AdminException.class,

@@ -15,10 +15,9 @@ public final class Remedies {
   /** Returns what a source offers, each as {@code SUBJECT=REMEDY CONSENT}. */
   public static List<String> offered(FindingSource source) {
     return source.findings().stream()
-        .flatMap(
-            finding ->
-                finding.remedies().stream()
-                    .map(remedy -> finding.subject() + "=" + remedy.name() + " " + remedy.kind()))
+        .flatMap(finding ->
+            finding.remedies().stream()
+                .map(remedy -> finding.subject() + "=" + remedy.name() + " " + remedy.kind()))
         .toList();
   }
 

@@ -55,14 +55,13 @@ public final class SlowBackend {
             "range",
             (arguments, real) ->
                 ((CompletionStage<?>) real.get())
-                    .thenApply(
-                        page -> {
-                          if (((Page) page).entries().size() > capacity) {
-                            failedRanges.add((RangeRequest) arguments[0]);
-                            throw new TransientException(TIMEOUT);
-                          }
-                          return page;
-                        }));
+                    .thenApply(page -> {
+                      if (((Page) page).entries().size() > capacity) {
+                        failedRanges.add((RangeRequest) arguments[0]);
+                        throw new TransientException(TIMEOUT);
+                      }
+                      return page;
+                    }));
   }
 
   private void require(int entries) {

@@ -135,19 +135,18 @@ public final class TestBackend implements AutoCloseable {
    * replaces a storage method.
    */
   public TestBackend around(String method, BiFunction<Object[], Supplier<Object>, Object> advice) {
-    return decorate(
-        real ->
-            proxy(
-                StorageEngine.class,
-                (self, called, arguments) -> {
-                  if (called.getName().equals(method)) {
-                    return advice.apply(arguments, () -> invoke(real, called, arguments));
-                  }
-                  // The variants of read and load must also reach an advice on the basic method.
-                  return Set.of("readEach", "loadItems").contains(called.getName())
-                      ? InvocationHandler.invokeDefault(self, called, arguments)
-                      : invoke(real, called, arguments);
-                }));
+    return decorate(real ->
+        proxy(
+            StorageEngine.class,
+            (self, called, arguments) -> {
+              if (called.getName().equals(method)) {
+                return advice.apply(arguments, () -> invoke(real, called, arguments));
+              }
+              // The variants of read and load must also reach an advice on the basic method.
+              return Set.of("readEach", "loadItems").contains(called.getName())
+                  ? InvocationHandler.invokeDefault(self, called, arguments)
+                  : invoke(real, called, arguments);
+            }));
   }
 
   /** Returns a view whose storage and coordination calls go to whichever instance is current. */

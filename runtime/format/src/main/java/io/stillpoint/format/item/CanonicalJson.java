@@ -206,11 +206,10 @@ public final class CanonicalJson {
 
   /** Moves attributes from a sorted map to the output. */
   private static void drain(Map<String, AttributeValue> attributes, BytesBuilder out) {
-    attributes.forEach(
-        (name, value) -> {
-          appendString(separate(out), name);
-          append(out.append(':'), value);
-        });
+    attributes.forEach((name, value) -> {
+      appendString(separate(out), name);
+      append(out.append(':'), value);
+    });
     attributes.clear();
   }
 

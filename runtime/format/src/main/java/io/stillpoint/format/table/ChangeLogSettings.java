@@ -106,10 +106,9 @@ public record ChangeLogSettings(
   ChangeLogSettings withStreamLike(ChangeLogSettings model, Instant now) {
     List<StreamDefinition> next =
         model.enabledStream().stream()
-            .map(
-                old ->
-                    new StreamDefinition(
-                        nextStreamId(now), old.viewType(), null, old.shards(), old.tags()))
+            .map(old ->
+                new StreamDefinition(
+                    nextStreamId(now), old.viewType(), null, old.shards(), old.tags()))
             .toList();
     return new ChangeLogSettings(next, recoveryId, recoveryDays, floor, pins);
   }
@@ -120,9 +119,8 @@ public record ChangeLogSettings(
 
   public ChangeLogSettings withStreamDisabled(Instant now) {
     return enabledStream()
-        .map(
-            old ->
-                with(new StreamDefinition(old.id(), old.viewType(), now, old.shards(), old.tags())))
+        .map(old ->
+            with(new StreamDefinition(old.id(), old.viewType(), now, old.shards(), old.tags())))
         .orElse(this);
   }
 

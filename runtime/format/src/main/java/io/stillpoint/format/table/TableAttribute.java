@@ -146,11 +146,10 @@ public enum TableAttribute {
       TableDefinition source, TableDefinition table, BinaryOperator<Throughput> merge) {
     List<IndexDefinition> indexes =
         table.indexes().stream()
-            .map(
-                own ->
-                    own.with(
-                        merge.apply(
-                            source.index(own.name()).orElse(own).throughput(), own.throughput())))
+            .map(own ->
+                own.with(
+                    merge.apply(
+                        source.index(own.name()).orElse(own).throughput(), own.throughput())))
             .toList();
     return table
         .withIndexes(indexes, table.nextSpace())

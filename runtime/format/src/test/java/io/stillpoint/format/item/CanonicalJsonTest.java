@@ -62,9 +62,8 @@ class CanonicalJsonTest {
     for (int i = 0; i < ROUNDS; i++) {
       Map<String, AttributeValue> item = values.item();
       Bytes json = CanonicalJson.encode(item);
-      item.forEach(
-          (name, value) ->
-              assertEquals(value, CanonicalJson.attribute(json, name), values.replay()));
+      item.forEach((name, value) ->
+          assertEquals(value, CanonicalJson.attribute(json, name), values.replay()));
       assertNull(CanonicalJson.attribute(json, "no such name"), values.replay());
     }
   }

@@ -105,12 +105,11 @@ class QueueLimitsTest extends ServerTest {
   /** Counts the deferred HTTP messages; each request decodes to two. */
   private int waiting() {
     return server().loops().stream()
-        .mapToInt(
-            loop ->
-                CompletableFuture.supplyAsync(
-                        () -> loop.connections().stream().mapToInt(Connection::deferredCount).sum(),
-                        loop.eventLoop())
-                    .join())
+        .mapToInt(loop ->
+            CompletableFuture.supplyAsync(
+                    () -> loop.connections().stream().mapToInt(Connection::deferredCount).sum(),
+                    loop.eventLoop())
+                .join())
         .sum();
   }
 

@@ -70,14 +70,13 @@ public final class BackendAdmin implements Backends {
         directory.instances().stream()
             .filter(candidate -> candidate.name().equals(instance))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        "No backend instance '"
-                            + instance
-                            + "' is running. Run backend:list to see the instances, or instance:diag "
-                            + instance
-                            + " to diagnose this one."));
+            .orElseThrow(() ->
+                new AdminException(
+                    "No backend instance '"
+                        + instance
+                        + "' is running. Run backend:list to see the instances, or instance:diag "
+                        + instance
+                        + " to diagnose this one."));
     InstanceProperties properties = state.properties();
     Limits limits = null;
     List<Gauge> gauges = List.of();

@@ -64,13 +64,12 @@ public final class DamageMonitor implements MetricSource, HealthCheck {
   @Override
   public List<Metric> metrics() {
     return services.currentMonitors().entrySet().stream()
-        .map(
-            instance ->
-                new Metric(
-                    "backend_damaged_entries",
-                    "Entries that have failed their checksum, up to 100 for each table",
-                    Map.of("backend_instance", instance.getKey()),
-                    (double) instance.getValue().damaged().list().size()))
+        .map(instance ->
+            new Metric(
+                "backend_damaged_entries",
+                "Entries that have failed their checksum, up to 100 for each table",
+                Map.of("backend_instance", instance.getKey()),
+                (double) instance.getValue().damaged().list().size()))
         .toList();
   }
 
@@ -126,12 +125,11 @@ public final class DamageMonitor implements MetricSource, HealthCheck {
     SortRange only = new SortRange(entry.key().sort(), entry.key().sort().next());
     KeyRange range = new KeyRange.OfPartition(entry.key().partition(), only, false);
     try {
-      table.ifPresent(
-          found ->
-              Stages.await(
-                  storage.range(
-                      new RangeRequest(found.at(), entry.space(), range, 1, 1, Fetch.VALUES, true),
-                      deadline)));
+      table.ifPresent(found ->
+          Stages.await(
+              storage.range(
+                  new RangeRequest(found.at(), entry.space(), range, 1, 1, Fetch.VALUES, true),
+                  deadline)));
       return Optional.empty();
     } catch (DamagedEntryException e) {
       return table;

@@ -79,15 +79,14 @@ public final class FanOut {
         started.add(result);
       }
       return Stages.call(() -> task.apply(part))
-          .handle(
-              (value, failure) -> {
-                if (failure == null) {
-                  result.complete(value);
-                } else {
-                  fail(result, failure);
-                }
-                return true;
-              });
+          .handle((value, failure) -> {
+            if (failure == null) {
+              result.complete(value);
+            } else {
+              fail(result, failure);
+            }
+            return true;
+          });
     }
 
     private void fail(CompletableFuture<R> result, Throwable failure) {

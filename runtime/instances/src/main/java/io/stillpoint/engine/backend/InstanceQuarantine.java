@@ -99,12 +99,11 @@ public final class InstanceQuarantine {
       services.monitors().forEach(BackendMonitor::cancelOverdueCalls);
     }
     synchronized (breakers) {
-      breakers.forEach(
-          (instance, breaker) -> {
-            if (breaker.releaseIfExpired(System.nanoTime())) {
-              setQuarantine(instance, null);
-            }
-          });
+      breakers.forEach((instance, breaker) -> {
+        if (breaker.releaseIfExpired(System.nanoTime())) {
+          setQuarantine(instance, null);
+        }
+      });
     }
   }
 
@@ -121,14 +120,13 @@ public final class InstanceQuarantine {
     long now = System.nanoTime();
     List<Status> rows = new ArrayList<>();
     synchronized (breakers) {
-      breakers.forEach(
-          (instance, breaker) ->
-              rows.add(
-                  new Status(
-                      instance,
-                      breaker.failures(),
-                      breaker.cause(),
-                      isQuarantined(instance) ? breaker.remaining(now) : Duration.ZERO)));
+      breakers.forEach((instance, breaker) ->
+          rows.add(
+              new Status(
+                  instance,
+                  breaker.failures(),
+                  breaker.cause(),
+                  isQuarantined(instance) ? breaker.remaining(now) : Duration.ZERO)));
     }
     return rows;
   }

@@ -21,9 +21,8 @@ public final class QuarantineAdmin implements Quarantine {
   @Override
   public List<QuarantineSummary> list() {
     return quarantine.list().stream()
-        .map(
-            row ->
-                new QuarantineSummary(row.instance(), row.failures(), row.cause(), row.remaining()))
+        .map(row ->
+            new QuarantineSummary(row.instance(), row.failures(), row.cause(), row.remaining()))
         .toList();
   }
 

@@ -52,12 +52,11 @@ public final class SharedEngineSettings implements SharedSettings {
 
   @Override
   public void probe(Map<String, String> before, Map<String, String> after) {
-    after.forEach(
-        (key, instance) -> {
-          if (ServerKeys.placesTables(key) && !instance.equals(before.get(key))) {
-            requireUsableByAll(key + "=" + instance, instance);
-          }
-        });
+    after.forEach((key, instance) -> {
+      if (ServerKeys.placesTables(key) && !instance.equals(before.get(key))) {
+        requireUsableByAll(key + "=" + instance, instance);
+      }
+    });
   }
 
   private void requireUsableByAll(String setting, String instance) {

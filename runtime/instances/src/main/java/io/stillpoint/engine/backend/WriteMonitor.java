@@ -26,13 +26,12 @@ public final class WriteMonitor implements MetricSource, HealthCheck {
   @Override
   public List<Metric> metrics() {
     return services.currentMonitors().entrySet().stream()
-        .map(
-            instance ->
-                new Metric(
-                    "backend_write_failures_total",
-                    "Writes that the database rejected or did not confirm",
-                    Map.of("backend_instance", instance.getKey()),
-                    (double) instance.getValue().writeFailures().total()))
+        .map(instance ->
+            new Metric(
+                "backend_write_failures_total",
+                "Writes that the database rejected or did not confirm",
+                Map.of("backend_instance", instance.getKey()),
+                (double) instance.getValue().writeFailures().total()))
         .toList();
   }
 
@@ -40,14 +39,13 @@ public final class WriteMonitor implements MetricSource, HealthCheck {
   public Result execute() {
     String problems =
         services.currentMonitors().entrySet().stream()
-            .flatMap(
-                instance ->
-                    instance
-                        .getValue()
-                        .writeFailures()
-                        .problem()
-                        .map(text -> instance.getKey() + ": " + text)
-                        .stream())
+            .flatMap(instance ->
+                instance
+                    .getValue()
+                    .writeFailures()
+                    .problem()
+                    .map(text -> instance.getKey() + ": " + text)
+                    .stream())
             .collect(Collectors.joining(" "));
     return problems.isEmpty()
         ? new Result(Result.Status.OK, "No instance keeps rejecting writes")

@@ -229,25 +229,23 @@ class SharingTest {
       var unused =
           bulkhead
               .enter(user, 0)
-              .whenComplete(
-                  (ticket, rejection) -> {
-                    if (ticket == null) {
-                      after(50, next);
-                      return;
-                    }
-                    double done =
-                        Math.max(now, processorsFreeAt.remove())
-                            + work * (0.5 + jitter.nextDouble());
-                    processorsFreeAt.add(done);
-                    after(
-                        done + network - now,
-                        () -> {
-                          clients.latencies.add(now - sent);
-                          clients.finishedBySecond[(int) now / 1000]++;
-                          ticket.release();
-                          next.run();
-                        });
-                  });
+              .whenComplete((ticket, rejection) -> {
+                if (ticket == null) {
+                  after(50, next);
+                  return;
+                }
+                double done =
+                    Math.max(now, processorsFreeAt.remove()) + work * (0.5 + jitter.nextDouble());
+                processorsFreeAt.add(done);
+                after(
+                    done + network - now,
+                    () -> {
+                      clients.latencies.add(now - sent);
+                      clients.finishedBySecond[(int) now / 1000]++;
+                      ticket.release();
+                      next.run();
+                    });
+              });
     }
 
     void after(double delay, Runnable action) {

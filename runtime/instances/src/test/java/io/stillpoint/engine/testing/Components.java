@@ -68,12 +68,8 @@ public class Components implements AutoCloseable {
   private Object construct(Constructor<?> constructor, Object... given) {
     Object[] arguments =
         Stream.of(constructor.getParameterTypes())
-            .map(
-                type ->
-                    Stream.of(given)
-                        .filter(type::isInstance)
-                        .findFirst()
-                        .orElseGet(() -> get(type)))
+            .map(type ->
+                Stream.of(given).filter(type::isInstance).findFirst().orElseGet(() -> get(type)))
             .toArray();
     try {
       constructor.setAccessible(true);

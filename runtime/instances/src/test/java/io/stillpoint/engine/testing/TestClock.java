@@ -115,14 +115,12 @@ public final class TestClock extends EngineClock {
             .toList();
     due.forEach(task -> task.awaited = true);
     skipping = true;
-    waitWhile(
-        () ->
-            due.stream()
-                .anyMatch(
-                    task ->
-                        !task.isDone()
-                            && task.thread != Thread.currentThread()
-                            && !task.executor.isShutdown()));
+    waitWhile(() ->
+        due.stream()
+            .anyMatch(task ->
+                !task.isDone()
+                    && task.thread != Thread.currentThread()
+                    && !task.executor.isShutdown()));
     skipping = false;
     notifyAll();
 

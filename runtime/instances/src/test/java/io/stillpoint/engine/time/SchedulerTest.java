@@ -58,13 +58,12 @@ class SchedulerTest {
   void closeWaitsForRunningTask() {
     CompletableFuture<Void> release = new CompletableFuture<>();
     AtomicInteger stage = new AtomicInteger();
-    scheduler.execute(
-        () -> {
-          stage.set(1);
-          Wait.pause(HOUR);
-          release.join();
-          stage.set(2);
-        });
+    scheduler.execute(() -> {
+      stage.set(1);
+      Wait.pause(HOUR);
+      release.join();
+      stage.set(2);
+    });
     await("the task runs", () -> stage.get() == 1);
     assertFalse(Scheduler.closeAll(List.of(scheduler), Duration.ofMillis(1)));
     release.complete(null);

@@ -47,9 +47,8 @@ final class FrameworkMonitor implements SynchronousBundleListener {
     List<String> dependents =
         updated.adapt(BundleRevisions.class).getRevisions().stream()
             .flatMap(revision -> Stream.ofNullable(revision.getWiring()))
-            .flatMap(
-                wiring ->
-                    Stream.ofNullable(wiring.getProvidedWires(BundleRevision.PACKAGE_NAMESPACE)))
+            .flatMap(wiring ->
+                Stream.ofNullable(wiring.getProvidedWires(BundleRevision.PACKAGE_NAMESPACE)))
             .flatMap(List::stream)
             .map(wire -> wire.getRequirer().getSymbolicName())
             .distinct()

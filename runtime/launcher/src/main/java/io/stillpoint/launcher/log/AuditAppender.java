@@ -139,12 +139,11 @@ final class AuditAppender extends AppenderBase<ILoggingEvent> {
 
   private ILoggingEvent line(Map<String, ?> fields) {
     StringBuilder json = new StringBuilder("{\"time\":\"" + TIME.format(Instant.now()) + '"');
-    fields.forEach(
-        (name, value) ->
-            json.append(',')
-                .append(quote(name))
-                .append(':')
-                .append(value instanceof String text ? quote(text) : value));
+    fields.forEach((name, value) ->
+        json.append(',')
+            .append(quote(name))
+            .append(':')
+            .append(value instanceof String text ? quote(text) : value));
     return new LoggingEvent(Logger.FQCN, logger, Level.INFO, json + "}", null, null);
   }
 

@@ -47,14 +47,13 @@ final class FloodFilter {
   /** Returns the summaries of the omitted events, each with a {@code count}. */
   List<Map<String, Object>> summaries() {
     List<Map<String, Object>> summaries = new ArrayList<>();
-    omitted.forEach(
-        (kind, count) -> {
-          if (count > 0) {
-            Map<String, Object> summary = new LinkedHashMap<>(kind);
-            summary.put("count", count);
-            summaries.add(summary);
-          }
-        });
+    omitted.forEach((kind, count) -> {
+      if (count > 0) {
+        Map<String, Object> summary = new LinkedHashMap<>(kind);
+        summary.put("count", count);
+        summaries.add(summary);
+      }
+    });
     return summaries;
   }
 }

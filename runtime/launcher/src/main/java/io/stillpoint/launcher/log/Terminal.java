@@ -70,11 +70,10 @@ public final class Terminal {
   }
 
   private void print(PrintStream stream, String text) {
-    printer.execute(
-        () -> {
-          stream.println(text);
-          reportDropped();
-        });
+    printer.execute(() -> {
+      stream.println(text);
+      reportDropped();
+    });
   }
 
   /** Reports dropped lines once the queue is empty, which is where they would have appeared. */

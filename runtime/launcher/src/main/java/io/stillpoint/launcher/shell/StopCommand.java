@@ -35,15 +35,14 @@ public final class StopCommand {
     ProcessHandle process =
         holder
             .process()
-            .orElseThrow(
-                () ->
-                    failed(
-                        "the server on "
-                            + data
-                            + " is process "
-                            + holder.pid()
-                            + ", which cannot be seen from here (another container?). Run"
-                            + " 'server:stop' in its shell, or stop it where it was started."));
+            .orElseThrow(() ->
+                failed(
+                    "the server on "
+                        + data
+                        + " is process "
+                        + holder.pid()
+                        + ", which cannot be seen from here (another container?). Run"
+                        + " 'server:stop' in its shell, or stop it where it was started."));
     if (!Platform.isPosix()) {
       requestStop(new LocalServer(data));
     } else if (!process.destroy()) {

@@ -105,14 +105,13 @@ class ReadinessTest {
   }
 
   private CompletableFuture<String> awaitAsync() {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            return await(LONG);
-          } catch (LaunchException | InterruptedException e) {
-            throw new CompletionException(e);
-          }
-        });
+    return CompletableFuture.supplyAsync(() -> {
+      try {
+        return await(LONG);
+      } catch (LaunchException | InterruptedException e) {
+        throw new CompletionException(e);
+      }
+    });
   }
 
   @Test

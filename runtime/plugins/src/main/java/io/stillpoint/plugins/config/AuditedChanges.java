@@ -83,16 +83,15 @@ final class AuditedChanges {
 
   /** Records the result of each load that its backend has decided on. Does not wait for others. */
   void recordResults() {
-    undecidedByInstance.forEach(
-        (instance, load) -> {
-          if (currentService(instance).isPresent()) {
-            undecidedByInstance.remove(instance);
-            Running loaded = load.loaded();
-            ConfigurationAudit.record(
-                loaded.definition().toString(),
-                configurations.isUnusable(loaded) ? Result.FAILED : Result.DONE,
-                configurations.problem(loaded.pid()).orElse(""));
-          }
-        });
+    undecidedByInstance.forEach((instance, load) -> {
+      if (currentService(instance).isPresent()) {
+        undecidedByInstance.remove(instance);
+        Running loaded = load.loaded();
+        ConfigurationAudit.record(
+            loaded.definition().toString(),
+            configurations.isUnusable(loaded) ? Result.FAILED : Result.DONE,
+            configurations.problem(loaded.pid()).orElse(""));
+      }
+    });
   }
 }

@@ -139,19 +139,18 @@ public final class ConfigurationModel {
   /** Returns the things that have several owners. */
   public List<Conflict> conflicts() {
     List<Conflict> found = new ArrayList<>();
-    definitions.forEach(
-        (subject, all) -> {
-          if (subject.isSettings()) {
-            groupsOf(subject).forEach(group -> found.add(conflictOver(group)));
-          } else {
-            found.add(
-                new Conflict(
-                    subject,
-                    "The instance '" + subject.name() + "'",
-                    owners(all),
-                    disagree(candidates(subject))));
-          }
-        });
+    definitions.forEach((subject, all) -> {
+      if (subject.isSettings()) {
+        groupsOf(subject).forEach(group -> found.add(conflictOver(group)));
+      } else {
+        found.add(
+            new Conflict(
+                subject,
+                "The instance '" + subject.name() + "'",
+                owners(all),
+                disagree(candidates(subject))));
+      }
+    });
     found.removeIf(conflict -> conflict.owners().size() < 2);
     return found;
   }

@@ -52,16 +52,15 @@ record ConfigurationPlanner(
     Map<Subject, Step> steps = new LinkedHashMap<>();
     // A file whose instance must keep running cannot define another, perhaps on the same database.
     Set<Owner> heldBack = new HashSet<>();
-    running.forEach(
-        (subject, old) -> {
-          if (wanted(subject).isEmpty()) {
-            Step step = planRemoval(old);
-            steps.put(subject, step);
-            if (step instanceof Step.Skip && old.owner().isLocal()) {
-              heldBack.add(old.owner());
-            }
-          }
-        });
+    running.forEach((subject, old) -> {
+      if (wanted(subject).isEmpty()) {
+        Step step = planRemoval(old);
+        steps.put(subject, step);
+        if (step instanceof Step.Skip && old.owner().isLocal()) {
+          heldBack.add(old.owner());
+        }
+      }
+    });
     for (Subject subject : model.subjects()) {
       wanted(subject)
           .filter(wanted -> !heldBack.contains(wanted.owner()))
@@ -162,11 +161,10 @@ record ConfigurationPlanner(
     // After home:move, an unchanged home= still leads to the metadata store.
     Optional<String> homeProblem =
         home.equals(ServerKeys.home(old)) ? Optional.empty() : newHomeProblem(home);
-    return homeProblem.or(
-        () ->
-            model
-                .localDefinition(wanted.subject())
-                .flatMap(file -> problems.unknownPlacement(file, old)));
+    return homeProblem.or(() ->
+        model
+            .localDefinition(wanted.subject())
+            .flatMap(file -> problems.unknownPlacement(file, old)));
   }
 
   private Optional<String> newHomeProblem(String home) {

@@ -270,12 +270,11 @@ public final class ConfigurationReconciler implements ConfigurationFiles {
     }
     return changes
         .currentService(name)
-        .map(
-            service ->
-                service.reason().isEmpty()
-                    && !service.hasFailed()
-                    && !service.isServedBy(engine)
-                    && guard.rejection(name).isEmpty())
+        .map(service ->
+            service.reason().isEmpty()
+                && !service.hasFailed()
+                && !service.isServedBy(engine)
+                && guard.rejection(name).isEmpty())
         .orElse(true);
   }
 
@@ -338,13 +337,12 @@ public final class ConfigurationReconciler implements ConfigurationFiles {
   }
 
   private void publish(Map<String, String> found) {
-    found.forEach(
-        (place, problem) -> {
-          if (!problem.equals(problems.get(place))) {
-            LOG.warn("{}: {}", place, problem);
-            ConfigurationAudit.record(place, AuditEvent.Result.FAILED, problem);
-          }
-        });
+    found.forEach((place, problem) -> {
+      if (!problem.equals(problems.get(place))) {
+        LOG.warn("{}: {}", place, problem);
+        ConfigurationAudit.record(place, AuditEvent.Result.FAILED, problem);
+      }
+    });
     problems = found;
   }
 

@@ -62,11 +62,10 @@ final class DeliveryWatch implements AutoCloseable {
   Optional<String> awaitDelivery() {
     // The first barrier may be older than the latest change.
     return await(barrier())
-        .or(
-            () -> {
-              changed.set(true);
-              return await(barrier());
-            });
+        .or(() -> {
+          changed.set(true);
+          return await(barrier());
+        });
   }
 
   private static Optional<String> await(Barrier barrier) {

@@ -43,15 +43,14 @@ public final class SettingsCatalog {
         component.pid(),
         pid ->
             component.describe().stream()
-                .map(
-                    each ->
-                        new SettingDescription(
-                            component.prefix() + each.key(),
-                            each.required(),
-                            each.fallback(),
-                            each.allowed(),
-                            each.description(),
-                            each.role()))
+                .map(each ->
+                    new SettingDescription(
+                        component.prefix() + each.key(),
+                        each.required(),
+                        each.fallback(),
+                        each.allowed(),
+                        each.description(),
+                        each.role()))
                 .toList());
   }
 
@@ -84,9 +83,8 @@ public final class SettingsCatalog {
     }
     Map<String, String> values = new HashMap<>(settings.values());
     find(settings.pid())
-        .ifPresent(
-            component ->
-                values.keySet().removeIf(key -> !isShareable(component, component.prefix() + key)));
+        .ifPresent(component ->
+            values.keySet().removeIf(key -> !isShareable(component, component.prefix() + key)));
     return new Declaration.Settings(settings.pid(), values);
   }
 
@@ -98,19 +96,17 @@ public final class SettingsCatalog {
     Map<String, String> digests = new TreeMap<>();
     for (SharedSettings component : all()) {
       withPrefix(component, valuesByPid.apply(component.pid()))
-          .forEach(
-              (key, value) -> {
-                boolean comparable =
-                    describe(component).stream()
-                        .anyMatch(
-                            each ->
-                                isTheSameEverywhere(each.role(), value)
-                                    && each.covers(key)
-                                    && !each.fallback().equals(value));
-                if (comparable) {
-                  digests.put(key, Integer.toHexString(value.hashCode()));
-                }
-              });
+          .forEach((key, value) -> {
+            boolean comparable =
+                describe(component).stream()
+                    .anyMatch(each ->
+                        isTheSameEverywhere(each.role(), value)
+                            && each.covers(key)
+                            && !each.fallback().equals(value));
+            if (comparable) {
+              digests.put(key, Integer.toHexString(value.hashCode()));
+            }
+          });
     }
     return digests;
   }

@@ -44,15 +44,14 @@ public record ContractVersion(String version) {
         .map(clause -> clause.attributes().get("version"))
         .flatMap(ContractVersion::range)
         .filter(range -> !range.includes(implemented))
-        .map(
-            range ->
-                "It was built for storage contract "
-                    + majorMinor(range.getLeft())
-                    + ", but this server implements "
-                    + version
-                    + "; install a bundle built for "
-                    + version
-                    + ".")
+        .map(range ->
+            "It was built for storage contract "
+                + majorMinor(range.getLeft())
+                + ", but this server implements "
+                + version
+                + "; install a bundle built for "
+                + version
+                + ".")
         .findFirst();
   }
 

@@ -120,9 +120,8 @@ public final class Overrides {
     return shipped
         .find(bundle)
         .flatMap(PluginJar::release)
-        .flatMap(
-            ours ->
-                PluginJar.release(file.get()).map(theirs -> new Comparison(bundle, theirs, ours)));
+        .flatMap(ours ->
+            PluginJar.release(file.get()).map(theirs -> new Comparison(bundle, theirs, ours)));
   }
 
   private Optional<Path> fileOf(Source source) {

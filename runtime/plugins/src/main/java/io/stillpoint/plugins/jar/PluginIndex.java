@@ -68,10 +68,8 @@ final class PluginIndex {
               parse(index, PINNED + bundle),
               parse(index, PREVIOUS + bundle),
               Optional.ofNullable(index.getProperty(FAILED_UPDATE + bundle))
-                  .map(
-                      jar ->
-                          new PluginState.FailedUpdate(
-                              jar, index.getProperty(REASON + bundle, ""))),
+                  .map(jar ->
+                      new PluginState.FailedUpdate(jar, index.getProperty(REASON + bundle, ""))),
               parseProbation(index, bundle)));
     }
     return states;
@@ -79,12 +77,11 @@ final class PluginIndex {
 
   private static Optional<ProbationState> parseProbation(Properties index, String bundle) {
     return Optional.ofNullable(index.getProperty(PROBATION + bundle))
-        .map(
-            version ->
-                new ProbationState(
-                    version,
-                    Boolean.parseBoolean(index.getProperty(REVERSIBLE + bundle)),
-                    Optional.ofNullable(index.getProperty(FAILURE + bundle))));
+        .map(version ->
+            new ProbationState(
+                version,
+                Boolean.parseBoolean(index.getProperty(REVERSIBLE + bundle)),
+                Optional.ofNullable(index.getProperty(FAILURE + bundle))));
   }
 
   private static String format(Source source) {

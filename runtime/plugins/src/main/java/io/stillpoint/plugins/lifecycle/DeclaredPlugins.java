@@ -118,10 +118,9 @@ public final class DeclaredPlugins {
         () -> {
           requireNoFile(bundle);
           return previous(bundle, basis)
-              .orElseThrow(
-                  () ->
-                      new RejectedJarException(
-                          "The deployment has no previous version of " + bundle + "."));
+              .orElseThrow(() ->
+                  new RejectedJarException(
+                      "The deployment has no previous version of " + bundle + "."));
         });
   }
 

@@ -87,13 +87,12 @@ final class DeployWatcher {
         deployed.scan().stream().collect(Collectors.groupingBy(Subject::of));
     present.keySet().forEach(subject -> watches.putIfAbsent(subject, new Watch()));
     new LinkedHashMap<>(watches)
-        .forEach(
-            (subject, watch) -> {
-              if (watch.settles(present.getOrDefault(subject, List.of()))
-                  && !inputs(subject, watch).equals(watch.processed)) {
-                process(subject, watch);
-              }
-            });
+        .forEach((subject, watch) -> {
+          if (watch.settles(present.getOrDefault(subject, List.of()))
+              && !inputs(subject, watch).equals(watch.processed)) {
+            process(subject, watch);
+          }
+        });
   }
 
   private void process(Subject subject, Watch watch) {

@@ -61,12 +61,11 @@ final class FilePlugins implements DeployWatcher.Deployer {
     try {
       runner
           .run("Deploy: " + event, () -> change(bundle, files), change -> change)
-          .ifPresent(
-              change ->
-                  audit(
-                      event,
-                      AuditEvent.Result.DONE,
-                      (change.headline() + " " + change.note()).strip()));
+          .ifPresent(change ->
+              audit(
+                  event,
+                  AuditEvent.Result.DONE,
+                  (change.headline() + " " + change.note()).strip()));
     } catch (AdminException e) {
       audit(event, AuditEvent.Result.FAILED, Failures.message(e));
       throw new AdminException(

@@ -134,10 +134,9 @@ public final class LocalPins {
   static Source requirePrevious(PluginState state) throws RejectedJarException {
     return state
         .previous()
-        .orElseThrow(
-            () ->
-                new RejectedJarException(
-                    "This server has no previous version of " + state.bundle() + "."));
+        .orElseThrow(() ->
+            new RejectedJarException(
+                "This server has no previous version of " + state.bundle() + "."));
   }
 
   private PluginSwitch.Plan planPin(String bundle, Source source, Consent consent)

@@ -354,13 +354,12 @@ public final class PluginManager implements Plugins {
   public BackendBundle find(String backend) {
     return bundles
         .find(backend)
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    "No backend '"
-                        + backend
-                        + "' is installed"
-                        + NpmPackage.leavesOutBackends()
-                        + ". Nothing was changed."));
+        .orElseThrow(() ->
+            new AdminException(
+                "No backend '"
+                    + backend
+                    + "' is installed"
+                    + NpmPackage.leavesOutBackends()
+                    + ". Nothing was changed."));
   }
 }

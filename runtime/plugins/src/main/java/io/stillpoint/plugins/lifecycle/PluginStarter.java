@@ -65,10 +65,9 @@ final class PluginStarter {
     // A version that was saved for this start has never run, and its probation has only begun.
     framework
         .backgroundStarts()
-        .forEach(
-            (bundle, start) ->
-                BackendBundle.declaredBy(bundle)
-                    .forEach(backend -> probation.failIf(backend, () -> findFault(bundle, start))));
+        .forEach((bundle, start) ->
+            BackendBundle.declaredBy(bundle)
+                .forEach(backend -> probation.failIf(backend, () -> findFault(bundle, start))));
   }
 
   /** Finds only faults that no database can cause. */
@@ -123,15 +122,14 @@ final class PluginStarter {
     return framework.backgroundStarts().entrySet().stream()
         .filter(start -> start.getValue().isOverdue())
         .map(Map.Entry::getKey)
-        .map(
-            bundle ->
-                new StuckPlugin(
-                    "%s %s is still starting. %s"
-                        .formatted(
-                            bundle.getSymbolicName(),
-                            bundle.getVersion(),
-                            DeferredChanges.SAME_VERSION),
-                    false))
+        .map(bundle ->
+            new StuckPlugin(
+                "%s %s is still starting. %s"
+                    .formatted(
+                        bundle.getSymbolicName(),
+                        bundle.getVersion(),
+                        DeferredChanges.SAME_VERSION),
+                false))
         .toList();
   }
 }

@@ -73,9 +73,8 @@ final class RequirementChecker {
       PluginJar jar, String name, @Nullable String range, List<String> problems) {
     List<BundleCapability> offered =
         offered(BundleRevision.PACKAGE_NAMESPACE, jar.symbolicName()).stream()
-            .filter(
-                capability ->
-                    name.equals(capability.getAttributes().get(BundleRevision.PACKAGE_NAMESPACE)))
+            .filter(capability ->
+                name.equals(capability.getAttributes().get(BundleRevision.PACKAGE_NAMESPACE)))
             .toList();
     if (offered.stream().anyMatch(capability -> includes(range, version(capability)))) {
       return;
@@ -91,9 +90,8 @@ final class RequirementChecker {
     }
     String available =
         offered.stream()
-            .map(
-                capability ->
-                    version(capability) + " of " + capability.getRevision().getSymbolicName())
+            .map(capability ->
+                version(capability) + " of " + capability.getRevision().getSymbolicName())
             .collect(Collectors.joining(", "));
     problems.add("It needs the package " + needed + "; this server has " + available + ".");
   }

@@ -55,10 +55,9 @@ final class ThreadLeakDetector {
   /** Returns the threads that have one of the classes on their stack. */
   static List<Thread> threadsRunning(Set<String> classes) {
     return Thread.getAllStackTraces().entrySet().stream()
-        .filter(
-            thread ->
-                Arrays.stream(thread.getValue())
-                    .anyMatch(frame -> classes.contains(frame.getClassName())))
+        .filter(thread ->
+            Arrays.stream(thread.getValue())
+                .anyMatch(frame -> classes.contains(frame.getClassName())))
         .map(Map.Entry::getKey)
         .toList();
   }

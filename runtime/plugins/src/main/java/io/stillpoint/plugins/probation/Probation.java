@@ -146,10 +146,9 @@ public final class Probation {
     return standing(backend) instanceof PluginStanding.OnProbation watched
         ? watched
             .slowdown()
-            .map(
-                text ->
-                    "With %s, %s If the update is the cause, run backend:rollback."
-                        .formatted(backend.title(), text))
+            .map(text ->
+                "With %s, %s If the update is the cause, run backend:rollback."
+                    .formatted(backend.title(), text))
         : Optional.empty();
   }
 
@@ -208,16 +207,11 @@ public final class Probation {
   public void failIf(BackendBundle backend, Supplier<Optional<String>> fault) {
     updateOf(backend)
         .filter(update -> update.failure().isEmpty())
-        .ifPresent(
-            update ->
-                fault
-                    .get()
-                    .ifPresent(
-                        reason ->
-                            act(
-                                backend,
-                                update,
-                                new PluginStanding.Failed(reason, update.reversible()))));
+        .ifPresent(update ->
+            fault
+                .get()
+                .ifPresent(reason ->
+                    act(backend, update, new PluginStanding.Failed(reason, update.reversible()))));
   }
 
   private void act(BackendBundle backend, ProbationState update, PluginStanding standing) {

@@ -61,10 +61,8 @@ record ProbationVerdict(Kind kind, String evidence) {
         .or(() -> quarantine(before, connected))
         .or(() -> disconnected(before, history))
         .map(evidence -> new ProbationVerdict(Kind.FAILING, evidence))
-        .or(
-            () ->
-                doubt(before, history)
-                    .map(evidence -> new ProbationVerdict(Kind.UNCLEAR, evidence)))
+        .or(() ->
+            doubt(before, history).map(evidence -> new ProbationVerdict(Kind.UNCLEAR, evidence)))
         .orElseGet(() -> working(connected.own().total()));
   }
 
@@ -227,11 +225,10 @@ record ProbationVerdict(Kind kind, String evidence) {
         unanswered.own().isWellAbove(unanswered.before()) ? MIN_UNANSWERED_SHARE : OUTAGE_SHARE;
     return errors
         .describeIf(errors.standsOut(), "had errors in " + operation)
-        .or(
-            () ->
-                unanswered.describeIf(
-                    unanswered.own().share() >= tolerated,
-                    "timed out or was unavailable in " + operation));
+        .or(() ->
+            unanswered.describeIf(
+                unanswered.own().share() >= tolerated,
+                "timed out or was unavailable in " + operation));
   }
 
   /** The new version's rate of one kind of failure, and the two that it is compared with. */

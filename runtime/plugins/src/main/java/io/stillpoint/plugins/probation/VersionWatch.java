@@ -89,14 +89,13 @@ final class VersionWatch {
       }
     }
     TreeMap<ProbationVerdict.Kind, String> evidence = new TreeMap<>();
-    instances.forEach(
-        (name, watch) -> {
-          ProbationVerdict verdict = watch.observe(bundle, update.version());
-          evidence.merge(
-              verdict.kind(),
-              "'" + name + "' " + verdict.evidence(),
-              (first, second) -> first + " " + second);
-        });
+    instances.forEach((name, watch) -> {
+      ProbationVerdict verdict = watch.observe(bundle, update.version());
+      evidence.merge(
+          verdict.kind(),
+          "'" + name + "' " + verdict.evidence(),
+          (first, second) -> first + " " + second);
+    });
     Map.Entry<ProbationVerdict.Kind, String> worst = evidence.lastEntry();
     return switch (worst.getKey()) {
       case FAILING -> new PluginStanding.Failed(worst.getValue(), update.reversible());

@@ -100,10 +100,9 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
           .filter(
               conflict -> conflict.subject().equals(subject) && conflict.owners().get(1).isLocal())
           .findAny()
-          .ifPresent(
-              conflict -> {
-                throw new AdminException(conflict.describe() + " Keep only one.");
-              });
+          .ifPresent(conflict -> {
+            throw new AdminException(conflict.describe() + " Keep only one.");
+          });
     }
     return file;
   }
@@ -196,10 +195,9 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
         bundles
             .withPid(before.pid())
             .filter(BackendBundle::isActive)
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        "The backend of '" + name + "' is not running; see backend:list."))
+            .orElseThrow(() ->
+                new AdminException(
+                    "The backend of '" + name + "' is not running; see backend:list."))
             .settings();
     Definition after =
         Definition.ofInstance(

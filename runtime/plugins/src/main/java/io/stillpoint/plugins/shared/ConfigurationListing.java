@@ -79,17 +79,16 @@ public final class ConfigurationListing {
             .toList();
     List<SettingSummary> summaries = new ArrayList<>();
     SettingTexts.shown(SettingsCatalog.withPrefix(component, all), catalog.describe(component))
-        .forEach(
-            (name, value) -> {
-              String key = name.substring(component.prefix().length());
-              List<Owner> owners = model.ownersOf(pid, key);
-              // A value outlives its line while the server refuses the file's change.
-              summaries.add(
-                  new SettingSummary(
-                      name,
-                      owners.isEmpty() ? formerOwner : owners,
-                      inEffect.containsKey(key) ? Optional.of(value) : Optional.empty()));
-            });
+        .forEach((name, value) -> {
+          String key = name.substring(component.prefix().length());
+          List<Owner> owners = model.ownersOf(pid, key);
+          // A value outlives its line while the server refuses the file's change.
+          summaries.add(
+              new SettingSummary(
+                  name,
+                  owners.isEmpty() ? formerOwner : owners,
+                  inEffect.containsKey(key) ? Optional.of(value) : Optional.empty()));
+        });
     return summaries;
   }
 }

@@ -90,17 +90,12 @@ public final class DeclaredConfiguration {
     failOn(guard.removalProblem(name));
     reconciler
         .settingsInEffect(ServerKeys.PID)
-        .forEach(
-            (key, value) -> {
-              if (ServerKeys.placesTables(key) && value.equals(name)) {
-                throw new AdminException(
-                    "The setting "
-                        + key
-                        + " places new tables on '"
-                        + name
-                        + "'. Change it first.");
-              }
-            });
+        .forEach((key, value) -> {
+          if (ServerKeys.placesTables(key) && value.equals(name)) {
+            throw new AdminException(
+                "The setting " + key + " places new tables on '" + name + "'. Change it first.");
+          }
+        });
   }
 
   private void checkSettings(Settings settings) {

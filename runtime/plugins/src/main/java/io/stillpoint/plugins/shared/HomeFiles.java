@@ -62,11 +62,8 @@ public final class HomeFiles {
     DeclaredConfiguration.failOn(
         reconciler
             .awaitServing(home.instance(), SERVING_TIMEOUT)
-            .map(
-                problem ->
-                    home.owner()
-                        + " was changed, but the instance does not serve yet: "
-                        + problem));
+            .map(problem ->
+                home.owner() + " was changed, but the instance does not serve yet: " + problem));
   }
 
   /** Makes the next start go straight to the instance to which the metadata store has moved. */

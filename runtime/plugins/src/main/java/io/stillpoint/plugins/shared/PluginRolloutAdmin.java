@@ -48,14 +48,13 @@ public final class PluginRolloutAdmin implements PluginRollouts {
   public Started install(JarSource source, boolean local) {
     try (Download download = new Download(context)) {
       Path jar = download.fetch(source);
-      return jars.keepDuring(
-          () ->
-              local
-                  ? pinned(pins.install(jar))
-                  : rollOut(
-                      read(deployment::readForChange),
-                      declared.checkInstall(jar),
-                      new Terms(Occasion.CHANGE, false)));
+      return jars.keepDuring(() ->
+          local
+              ? pinned(pins.install(jar))
+              : rollOut(
+                  read(deployment::readForChange),
+                  declared.checkInstall(jar),
+                  new Terms(Occasion.CHANGE, false)));
     }
   }
 
@@ -63,11 +62,8 @@ public final class PluginRolloutAdmin implements PluginRollouts {
   public Started update(JarSource source, Consent consent, boolean local) {
     try (Download download = new Download(context)) {
       Path jar = download.fetch(source);
-      return jars.keepDuring(
-          () ->
-              local
-                  ? pinned(pins.update(jar, consent))
-                  : rollOut(declared.checkUpdate(jar, consent)));
+      return jars.keepDuring(() ->
+          local ? pinned(pins.update(jar, consent)) : rollOut(declared.checkUpdate(jar, consent)));
     }
   }
 
@@ -129,9 +125,8 @@ public final class PluginRolloutAdmin implements PluginRollouts {
     PluginChange change =
         declared
             .lastChange(plugin.bundle())
-            .orElseThrow(
-                () ->
-                    new AdminException("The bundle has changed again; see job:wait " + job + "."));
+            .orElseThrow(() ->
+                new AdminException("The bundle has changed again; see job:wait " + job + "."));
     return new Started(change, Optional.of(job));
   }
 }

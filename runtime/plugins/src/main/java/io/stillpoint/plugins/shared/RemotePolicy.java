@@ -53,11 +53,10 @@ record RemotePolicy(Collection<String> rules) {
     Map<String, String> guarded = new TreeMap<>(values);
     guarded
         .entrySet()
-        .removeIf(
-            each ->
-                !guardsAll
-                    && roleOf(declared, each.getKey()) == Role.PLAIN
-                    && !isReference(each.getValue()));
+        .removeIf(each ->
+            !guardsAll
+                && roleOf(declared, each.getKey()) == Role.PLAIN
+                && !isReference(each.getValue()));
     return guarded;
   }
 

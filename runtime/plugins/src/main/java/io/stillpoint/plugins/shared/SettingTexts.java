@@ -38,11 +38,10 @@ final class SettingTexts {
       }
     }
     edit.set()
-        .forEach(
-            (key, value) -> {
-              requireStorable(key, value.strip(), declared);
-              after.put(key, value.strip());
-            });
+        .forEach((key, value) -> {
+          requireStorable(key, value.strip(), declared);
+          after.put(key, value.strip());
+        });
     return after;
   }
 
@@ -76,17 +75,16 @@ final class SettingTexts {
   static SortedMap<String, String> shown(
       Map<String, String> values, List<SettingDescription> declared) {
     SortedMap<String, String> shown = new TreeMap<>();
-    values.forEach(
-        (key, value) -> {
-          Optional<SettingDescription> description =
-              declared.stream().filter(each -> each.covers(key)).findAny();
-          if (description.isPresent()) {
-            shown.put(key, revealsSecret(key, value, description) ? HIDDEN : value);
-          } else if (declared.isEmpty() && !value.matches("=*")) {
-            // Any value of such a backend may be a secret, and so may a key without a value.
-            shown.put(key, HIDDEN);
-          }
-        });
+    values.forEach((key, value) -> {
+      Optional<SettingDescription> description =
+          declared.stream().filter(each -> each.covers(key)).findAny();
+      if (description.isPresent()) {
+        shown.put(key, revealsSecret(key, value, description) ? HIDDEN : value);
+      } else if (declared.isEmpty() && !value.matches("=*")) {
+        // Any value of such a backend may be a secret, and so may a key without a value.
+        shown.put(key, HIDDEN);
+      }
+    });
     return shown;
   }
 

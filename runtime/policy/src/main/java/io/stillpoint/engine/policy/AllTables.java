@@ -55,16 +55,14 @@ final class AllTables {
   /** Returns whether a part of a statement reads a key that differs among tables or items. */
   private static boolean distinguishes(Consumer<RequestContext> part, RequestContext context) {
     List<String> read = new ArrayList<>();
-    part.accept(
-        key -> {
-          read.add(key);
-          return context.values(key);
-        });
+    part.accept(key -> {
+      read.add(key);
+      return context.values(key);
+    });
     return read.stream()
-        .anyMatch(
-            key ->
-                key.startsWith("dynamodb:")
-                    || key.startsWith(ConditionKeys.RESOURCE_TAG)
-                    || key.equals(ConditionKeys.TABLE_NAME));
+        .anyMatch(key ->
+            key.startsWith("dynamodb:")
+                || key.startsWith(ConditionKeys.RESOURCE_TAG)
+                || key.equals(ConditionKeys.TABLE_NAME));
   }
 }

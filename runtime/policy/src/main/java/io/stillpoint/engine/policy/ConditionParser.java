@@ -23,10 +23,9 @@ record ConditionParser(
     List<Condition> conditions = new ArrayList<>();
     block
         .members()
-        .forEach(
-            (operator, keys) ->
-                keys.nonEmptyMembers()
-                    .forEach((key, values) -> conditions.add(parse(operator, key, values))));
+        .forEach((operator, keys) ->
+            keys.nonEmptyMembers()
+                .forEach((key, values) -> conditions.add(parse(operator, key, values))));
     return conditions;
   }
 

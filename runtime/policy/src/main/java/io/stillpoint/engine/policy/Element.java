@@ -44,13 +44,12 @@ record Element(String policy, String path, Json json) {
 
   void allowOnly(List<String> names) {
     members()
-        .forEach(
-            (name, member) -> {
-              if (!names.contains(name)) {
-                throw member.refuse(
-                    "this element is not supported here", "Use only " + String.join(", ", names));
-              }
-            });
+        .forEach((name, member) -> {
+          if (!names.contains(name)) {
+            throw member.refuse(
+                "this element is not supported here", "Use only " + String.join(", ", names));
+          }
+        });
   }
 
   Optional<Element> find(String name) {

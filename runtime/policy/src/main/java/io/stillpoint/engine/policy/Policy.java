@@ -133,23 +133,20 @@ public final class Policy {
   public boolean trustsByName(List<String> callerArns, AccessRequest request) {
     return evaluateTrust(callerArns, request).isAllowed()
         && statements.stream()
-            .anyMatch(
-                statement ->
-                    statement.target() instanceof Target.Principals principals
-                        && principals.names(callerArns)
-                        && statement.matches(callerArns, request));
+            .anyMatch(statement ->
+                statement.target() instanceof Target.Principals principals
+                    && principals.names(callerArns)
+                    && statement.matches(callerArns, request));
   }
 
   /** Says why each statement of an identity or session policy matches a request or not. */
   List<StatementResult> explain(Function<Statement, StatementResult> explainer) {
     return statements.stream()
-        .map(
-            statement ->
-                problem
-                    .map(
-                        text ->
-                            new StatementResult(statement.source(), statement.effect(), true, text))
-                    .orElseGet(() -> explainer.apply(statement)))
+        .map(statement ->
+            problem
+                .map(
+                    text -> new StatementResult(statement.source(), statement.effect(), true, text))
+                .orElseGet(() -> explainer.apply(statement)))
         .toList();
   }
 

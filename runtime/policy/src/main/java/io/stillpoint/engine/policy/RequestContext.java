@@ -25,11 +25,10 @@ public interface RequestContext {
    */
   static RequestContext ofTags(String prefix, Map<String, String> tags) {
     Map<String, List<String>> values = new HashMap<>();
-    tags.forEach(
-        (name, value) ->
-            values
-                .computeIfAbsent(prefix + name.toLowerCase(Locale.ROOT), key -> new ArrayList<>())
-                .add(value));
+    tags.forEach((name, value) ->
+        values
+            .computeIfAbsent(prefix + name.toLowerCase(Locale.ROOT), key -> new ArrayList<>())
+            .add(value));
     return key -> values.getOrDefault(key, List.of());
   }
 

@@ -99,9 +99,8 @@ record Template(List<Part> parts) {
       Function<String, Predicate<String>> test) {
     List<Part> encoded =
         parts.stream()
-            .map(
-                part ->
-                    part instanceof Plain plain ? new Plain(encodePlain.apply(plain.text())) : part)
+            .map(part ->
+                part instanceof Plain plain ? new Plain(encodePlain.apply(plain.text())) : part)
             .toList();
     Operand<String> operand =
         context -> {

@@ -41,12 +41,11 @@ record TrustParser(String account, Effect effect, Set<String> actions, List<Cond
     Set<String> arns = new HashSet<>();
     principal
         .nonEmptyMembers()
-        .forEach(
-            (type, names) -> {
-              for (Element name : names.list()) {
-                arns.add(type.equals("AWS") ? parseAws(name) : parseFederated(name));
-              }
-            });
+        .forEach((type, names) -> {
+          for (Element name : names.list()) {
+            arns.add(type.equals("AWS") ? parseAws(name) : parseFederated(name));
+          }
+        });
     if (principal.find("Federated").isPresent()) {
       requireOwnClaims(arns, principal);
     }

@@ -39,10 +39,8 @@ record ValueType<T>(String example, Function<String, Optional<T>> reader) {
   T parse(Element element) {
     return reader
         .apply(element.text())
-        .orElseThrow(
-            () ->
-                element.refuse(
-                    "the operator cannot compare " + element.text(), "Write " + example));
+        .orElseThrow(() ->
+            element.refuse("the operator cannot compare " + element.text(), "Write " + example));
   }
 
   private static Optional<String> readBoolean(String text) {

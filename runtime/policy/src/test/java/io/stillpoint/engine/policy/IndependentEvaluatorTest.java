@@ -111,20 +111,19 @@ class IndependentEvaluatorTest {
     StringJoiner keys = new StringJoiner(",");
     sample
         .keys()
-        .forEach(
-            (key, values) ->
-                keys.add(
-                    "\"%s\":%s"
-                        .formatted(
-                            key,
-                            PolicyCases.isMultivalued(key)
-                                ? PolicyCases.array(values)
-                                : '"' + values.get(0) + '"')));
+        .forEach((key, values) ->
+            keys.add(
+                "\"%s\":%s"
+                    .formatted(
+                        key,
+                        PolicyCases.isMultivalued(key)
+                            ? PolicyCases.array(values)
+                            : '"' + values.get(0) + '"')));
     return """
-        {"identityPolicies":[{"name":"p","policy":%s}],%s"serviceControlPolicies":[],\
-        "resourceControlPolicies":[],"request":{"principal":"arn:aws:sts::%s:assumed-role/red/s",\
-        "action":"%s","resource":{"accountId":"%3$s","resource":"%s"},"contextVariables":{%s}}}\
-        """
+    {"identityPolicies":[{"name":"p","policy":%s}],%s"serviceControlPolicies":[],\
+    "resourceControlPolicies":[],"request":{"principal":"arn:aws:sts::%s:assumed-role/red/s",\
+    "action":"%s","resource":{"accountId":"%3$s","resource":"%s"},"contextVariables":{%s}}}\
+    """
         .formatted(
             sample.identity(),
             sample.session().map(json -> "\"sessionPolicy\":" + json + ",").orElse(""),

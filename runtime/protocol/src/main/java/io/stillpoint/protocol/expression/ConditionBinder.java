@@ -226,12 +226,11 @@ final class ConditionBinder {
         Arrays.stream(AttributeValue.Type.values())
             .filter(t -> t.name().equals(name.value()))
             .findAny()
-            .orElseThrow(
-                () ->
-                    binding.invalid(
-                        "Invalid attribute type name found; type: "
-                            + name.value()
-                            + ", valid types: {B,NULL,SS,BOOL,L,BS,N,NS,S,M}"));
+            .orElseThrow(() ->
+                binding.invalid(
+                    "Invalid attribute type name found; type: "
+                        + name.value()
+                        + ", valid types: {B,NULL,SS,BOOL,L,BS,N,NS,S,M}"));
     return scope -> {
       AttributeValue value = operand.evaluate(scope);
       return value != null && value.type() == type;

@@ -71,13 +71,12 @@ public final class Projection implements Weighted {
     Map<String, AttributeValue> picked = new LinkedHashMap<>();
     paths
         .attributes()
-        .forEach(
-            (name, subtree) -> {
-              AttributeValue value = pick(from.get(name), subtree, deadline);
-              if (value != null) {
-                picked.put(name, value);
-              }
-            });
+        .forEach((name, subtree) -> {
+          AttributeValue value = pick(from.get(name), subtree, deadline);
+          if (value != null) {
+            picked.put(name, value);
+          }
+        });
     return picked;
   }
 
@@ -104,13 +103,12 @@ public final class Projection implements Weighted {
     paths
         .elements()
         .headMap(from.size())
-        .forEach(
-            (index, subtree) -> {
-              AttributeValue value = pick(from.get(index), subtree, deadline);
-              if (value != null) {
-                picked.add(value);
-              }
-            });
+        .forEach((index, subtree) -> {
+          AttributeValue value = pick(from.get(index), subtree, deadline);
+          if (value != null) {
+            picked.add(value);
+          }
+        });
     return picked;
   }
 }

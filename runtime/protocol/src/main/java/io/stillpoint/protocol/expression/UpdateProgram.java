@@ -128,15 +128,14 @@ public final class UpdateProgram implements Weighted {
       Map<String, AttributeValue> before, PathTree tree, List<Effect> effects) {
     Map<String, AttributeValue> after = new LinkedHashMap<>(before);
     tree.attributes()
-        .forEach(
-            (name, subtree) -> {
-              AttributeValue value = updateValue(before.get(name), subtree, effects);
-              if (value == null) {
-                after.remove(name);
-              } else {
-                after.put(name, value);
-              }
-            });
+        .forEach((name, subtree) -> {
+          AttributeValue value = updateValue(before.get(name), subtree, effects);
+          if (value == null) {
+            after.remove(name);
+          } else {
+            after.put(name, value);
+          }
+        });
     return after;
   }
 

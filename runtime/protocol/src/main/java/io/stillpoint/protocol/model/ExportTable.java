@@ -40,12 +40,11 @@ public record ExportTable(
     Instant time = BackupShapes.time(new Input(request), "ExportTime");
     Input input = Input.validate(request, SHAPE);
     Map.of("ExportType", "INCREMENTAL_EXPORT", "S3SseAlgorithm", "KMS")
-        .forEach(
-            (name, value) -> {
-              if (value.equals(input.text(name))) {
-                throw Parameters.unsupported(name + " " + value);
-              }
-            });
+        .forEach((name, value) -> {
+          if (value.equals(input.text(name))) {
+            throw Parameters.unsupported(name + " " + value);
+          }
+        });
 
     return new ExportTable(
         input.table("TableArn"),

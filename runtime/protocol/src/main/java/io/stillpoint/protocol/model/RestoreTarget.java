@@ -57,13 +57,12 @@ public record RestoreTarget(TableRef table, Map<String, Json> overrides) {
     List<Shape.Member> members =
         new ArrayList<>(List.of(string("BackupArn"), Shapes.name("TargetTableName")));
     Map<String, Json> overrides = new HashMap<>();
-    OVERRIDES.forEach(
-        (name, member) -> {
-          members.add(member.named(name));
-          if (request.get(name) != null) {
-            overrides.put(member.name(), request.get(name));
-          }
-        });
+    OVERRIDES.forEach((name, member) -> {
+      members.add(member.named(name));
+      if (request.get(name) != null) {
+        overrides.put(member.name(), request.get(name));
+      }
+    });
     return new RestoreTarget(
         Input.validate(request, new Shape.Struct("RestoreTableInput", false, members))
             .table("TargetTableName"),

@@ -50,15 +50,14 @@ final class ValueParser {
   /** Like {@link #placeholder}, for a value that must be a set. */
   Syntax.ValuePlaceholder setPlaceholder() {
     ValueTemplate template = value();
-    return register(
-        parameters -> {
-          Json.Obj value = template.expand(parameters);
-          if (value.get("SS") == null && value.get("NS") == null && value.get("BS") == null) {
-            throw ServiceException.validation(
-                "SET_ADD and SET_DELETE take their elements as a set, such as <<'a'>>");
-          }
-          return value;
-        });
+    return register(parameters -> {
+      Json.Obj value = template.expand(parameters);
+      if (value.get("SS") == null && value.get("NS") == null && value.get("BS") == null) {
+        throw ServiceException.validation(
+            "SET_ADD and SET_DELETE take their elements as a set, such as <<'a'>>");
+      }
+      return value;
+    });
   }
 
   private Syntax.ValuePlaceholder register(ValueTemplate template) {

@@ -41,15 +41,14 @@ class MemoryBudgetTest {
     MemoryBudget.Reservation others = memory.newReservation().reserve(1, DEADLINE);
     CompletableFuture<Long> waiting = new CompletableFuture<>();
     Thread thread =
-        new Thread(
-            () -> {
-              try (MemoryBudget.Reservation reservation =
-                  memory.newReservation().reserve(1000, DEADLINE)) {
-                waiting.complete(reservation.bytes());
-              } catch (ServiceException e) {
-                waiting.completeExceptionally(e);
-              }
-            });
+        new Thread(() -> {
+          try (MemoryBudget.Reservation reservation =
+              memory.newReservation().reserve(1000, DEADLINE)) {
+            waiting.complete(reservation.bytes());
+          } catch (ServiceException e) {
+            waiting.completeExceptionally(e);
+          }
+        });
     thread.start();
     while (thread.getState() != Thread.State.TIMED_WAITING && thread.isAlive()) {
       Thread.onSpinWait();
@@ -66,16 +65,15 @@ class MemoryBudgetTest {
     CompletableFuture<Void> rejected = new CompletableFuture<>();
     try (MemoryBudget.Reservation others = memory.newReservation().reserve(600, DEADLINE)) {
       Thread large =
-          new Thread(
-              () -> {
-                try (MemoryBudget.Reservation reservation =
-                    memory.newReservation().reserve(1000, DEADLINE)) {
-                  rejected.completeExceptionally(
-                      new AssertionError("unexpectedly reserved " + reservation.bytes()));
-                } catch (ServiceException e) {
-                  rejected.complete(null);
-                }
-              });
+          new Thread(() -> {
+            try (MemoryBudget.Reservation reservation =
+                memory.newReservation().reserve(1000, DEADLINE)) {
+              rejected.completeExceptionally(
+                  new AssertionError("unexpectedly reserved " + reservation.bytes()));
+            } catch (ServiceException e) {
+              rejected.complete(null);
+            }
+          });
       large.start();
       while (large.getState() != Thread.State.TIMED_WAITING && large.isAlive()) {
         Thread.onSpinWait();

@@ -386,9 +386,8 @@ public final class DeploymentService implements Deployment, HealthCheck {
     ResultLog log = new ResultLog();
     store
         .refusal()
-        .ifPresent(
-            refusal ->
-                log.add(new ResultLog.Entry(hasCopy ? Result.Status.WARN : behind, refusal)));
+        .ifPresent(refusal ->
+            log.add(new ResultLog.Entry(hasCopy ? Result.Status.WARN : behind, refusal)));
     if (store.hasVersionSetAside()) {
       log.add(
           new ResultLog.Entry(

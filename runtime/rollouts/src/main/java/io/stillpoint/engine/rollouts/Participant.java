@@ -90,12 +90,11 @@ final class Participant {
         Rollout.begin(newId(), change, replaced, terms, clock.instant(), List.of(self));
     Rollout rollout =
         store
-            .update(
-                record -> {
-                  DeploymentRecord started = RolloutStart.add(record, basis, proposed);
-                  claimed = proposed.id();
-                  return started;
-                })
+            .update(record -> {
+              DeploymentRecord started = RolloutStart.add(record, basis, proposed);
+              claimed = proposed.id();
+              return started;
+            })
             .active()
             .orElseThrow();
     Optional<String> failure = describeFailure(rollout, attemptOnce(rollout));
@@ -178,12 +177,10 @@ final class Participant {
   /** Makes a transition, unless the rollout has left the state in which this server saw it. */
   private void change(Rollout seen, UnaryOperator<Rollout> transition) {
     if (!transition.apply(seen).equals(seen)) {
-      store.update(
-          record ->
-              record.with(
-                  seen.id(),
-                  current ->
-                      current.state() == seen.state() ? transition.apply(current) : current));
+      store.update(record ->
+          record.with(
+              seen.id(),
+              current -> current.state() == seen.state() ? transition.apply(current) : current));
     }
   }
 
@@ -272,11 +269,10 @@ final class Participant {
     Optional<Rollout> spreading =
         known
             .active()
-            .filter(
-                rollout ->
-                    rollout.state() == Rollout.State.APPLYING
-                        && rollout.appliesTo(self)
-                        && rollout.change().equals(plugin));
+            .filter(rollout ->
+                rollout.state() == Rollout.State.APPLYING
+                    && rollout.appliesTo(self)
+                    && rollout.change().equals(plugin));
     if (spreading.isPresent()) {
       change(spreading.get(), current -> Turn.of(failed).answer(current, self, failed));
     } else if (mayWithdraw(known, plugin)) {

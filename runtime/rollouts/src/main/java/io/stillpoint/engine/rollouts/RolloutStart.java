@@ -66,9 +66,8 @@ final class RolloutStart {
     Terms own = proposed.terms();
     boolean raised =
         superseded.stream()
-            .anyMatch(
-                earlier ->
-                    earlier.terms().schemaUpgrade() && earlier.state() != Rollout.State.REVERTING);
+            .anyMatch(earlier ->
+                earlier.terms().schemaUpgrade() && earlier.state() != Rollout.State.REVERTING);
     return Rollout.begin(
             proposed.id(),
             proposed.change(),

@@ -58,12 +58,11 @@ public final class ReportedCalls implements CallStatistics {
       return List.of();
     }
     return servers.lastSeen().stream()
-        .map(
-            report ->
-                new PeerReading(
-                    report.id(),
-                    report.details().bundles(),
-                    report.shared().getOrDefault(instance, CallCounts.NONE)))
+        .map(report ->
+            new PeerReading(
+                report.id(),
+                report.details().bundles(),
+                report.shared().getOrDefault(instance, CallCounts.NONE)))
         .toList();
   }
 }

@@ -205,12 +205,11 @@ public final class ServerAdmin implements Servers {
         () -> {
           Peer peer =
               find(id)
-                  .orElseThrow(
-                      () ->
-                          new AdminException(
-                              "There is no server '"
-                                  + id
-                                  + "'. It may be dismissed already; see server:list."));
+                  .orElseThrow(() ->
+                      new AdminException(
+                          "There is no server '"
+                              + id
+                              + "'. It may be dismissed already; see server:list."));
           if (!Wait.until(
               Deadline.after(DISMISSAL_TIMEOUT), TICK, () -> !isInDoubt(peer.report()))) {
             throw new AdminException(
@@ -280,25 +279,23 @@ public final class ServerAdmin implements Servers {
     if (due != null && !due.hasPassed()) {
       return;
     }
-    ifShared(
-        () -> {
-          // Fails before the checks run if the store is unavailable.
-          readOthers();
-          lastHealth = checkHealth();
-          boolean starting = lastHealth.status() == Status.FAILED || healthSource == null;
-          quickReports = starting ? Math.max(0, quickReports - 1) : 0;
-          nextCheck = clock.after(quickReports > 0 ? Duration.ZERO : CHECK_INTERVAL);
-          report(servers::put);
-        });
+    ifShared(() -> {
+      // Fails before the checks run if the store is unavailable.
+      readOthers();
+      lastHealth = checkHealth();
+      boolean starting = lastHealth.status() == Status.FAILED || healthSource == null;
+      quickReports = starting ? Math.max(0, quickReports - 1) : 0;
+      nextCheck = clock.after(quickReports > 0 ? Duration.ZERO : CHECK_INTERVAL);
+      report(servers::put);
+    });
   }
 
   private void reportChangedInstances() {
-    ifShared(
-        () -> {
-          if (!reach().equals(reported) || !setup().equals(reportedSetup)) {
-            report(servers::put);
-          }
-        });
+    ifShared(() -> {
+      if (!reach().equals(reported) || !setup().equals(reportedSetup)) {
+        report(servers::put);
+      }
+    });
   }
 
   private void heartbeat() {
@@ -393,12 +390,11 @@ public final class ServerAdmin implements Servers {
     }
     // Requests wait for an instance whose bundle or settings are being replaced.
     Objects.requireNonNullElse(reported, Map.<String, Reach>of())
-        .forEach(
-            (name, before) -> {
-              if (suspensions.find(name) != null) {
-                instances.put(name, before);
-              }
-            });
+        .forEach((name, before) -> {
+          if (suspensions.find(name) != null) {
+            instances.put(name, before);
+          }
+        });
     return instances;
   }
 

@@ -106,10 +106,9 @@ public final class SharedInstancesCheck implements PeerReadiness, HealthCheck {
     }
     return comparison
         .findBetterThan(ownInstances())
-        .map(
-            better ->
-                "Server %s serves %s, and this server does not."
-                    .formatted(better.server(), String.join(", ", better.instances())));
+        .map(better ->
+            "Server %s serves %s, and this server does not."
+                .formatted(better.server(), String.join(", ", better.instances())));
   }
 
   private boolean lacksTables() {

@@ -46,11 +46,9 @@ public final class UpgradeAdmin implements Upgrades {
   private Status read(Deadline deadline) {
     List<String> older =
         servers.unableToRead(DataFormat.LATEST, deadline).stream()
-            .map(
-                report ->
-                    "%s on %s (%s)"
-                        .formatted(
-                            report.id(), report.details().host(), report.details().version()))
+            .map(report ->
+                "%s on %s (%s)"
+                    .formatted(report.id(), report.details().host(), report.details().version()))
             .toList();
     return new Status(
         deployment.storedFormat(deadline).number(), DataFormat.LATEST.number(), older);

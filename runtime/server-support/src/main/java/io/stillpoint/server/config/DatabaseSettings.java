@@ -82,14 +82,13 @@ public record DatabaseSettings(String backend, Map<String, String> settings) {
     Map<String, String> own = new HashMap<>();
     StringJoiner driverOptions = new StringJoiner("&", "/?", "").setEmptyValue("");
     url.parameters()
-        .forEach(
-            (key, value) -> {
-              if (MONGODB_KEYS.contains(settingFor(key))) {
-                own.put(key, value);
-              } else {
-                driverOptions.add(key + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8));
-              }
-            });
+        .forEach((key, value) -> {
+          if (MONGODB_KEYS.contains(settingFor(key))) {
+            own.put(key, value);
+          } else {
+            driverOptions.add(key + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8));
+          }
+        });
     String uri = url.scheme() + "://" + join(url, Host::authority) + driverOptions;
     return new DatabaseSettings("mongodb", Map.of("uri", uri, "database", url.database()))
         .with(own);

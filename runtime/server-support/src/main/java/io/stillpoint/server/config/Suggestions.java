@@ -40,10 +40,8 @@ public final class Suggestions {
         new TreeMap<>(
             known.stream()
                 .collect(
-                    Collectors.groupingBy(
-                        name ->
-                            distance(
-                                typed.toLowerCase(Locale.ROOT), name.toLowerCase(Locale.ROOT)))));
+                    Collectors.groupingBy(name ->
+                        distance(typed.toLowerCase(Locale.ROOT), name.toLowerCase(Locale.ROOT)))));
     boolean near =
         !byDistance.isEmpty() && byDistance.firstKey() <= Math.min(3, (typed.length() + 1) / 3);
     return near

@@ -161,11 +161,10 @@ final class Transaction {
 
   private void requireUnchangedReads() {
     Map<Key, Stored> now = source.read(List.copyOf(reads.keySet()), deadline);
-    reads.forEach(
-        (key, before) -> {
-          if (!before.equals(Optional.ofNullable(now.get(key)))) {
-            throw new Conflict();
-          }
-        });
+    reads.forEach((key, before) -> {
+      if (!before.equals(Optional.ofNullable(now.get(key)))) {
+        throw new Conflict();
+      }
+    });
   }
 }

@@ -177,9 +177,8 @@ record View(StorageEngine storage, TableRevision table, Header header)
   View alter(Header next, Deadline deadline) {
     return of(
         storage,
-        fenced(
-            () ->
-                storage.alter(table.table(), table.revision(), next.encode(), Set.of(), deadline)));
+        fenced(() ->
+            storage.alter(table.table(), table.revision(), next.encode(), Set.of(), deadline)));
   }
 
   private static <T> T fenced(Supplier<T> call) {

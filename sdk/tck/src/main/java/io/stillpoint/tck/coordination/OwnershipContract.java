@@ -172,15 +172,14 @@ public abstract class OwnershipContract extends CoordinationContractTest {
         round -> {
           FencingToken first = acquire("r" + round, "x");
           List<Callable<List<Ownership.Action>>> callers = new ArrayList<>();
-          callers.add(
-              () -> {
-                for (int i = 0; record(first, "a" + i) == RecordResult.RECORDED; i++) {
-                  if (i == 100_000) {
-                    throw new AssertionError("never fenced");
-                  }
-                }
-                return null;
-              });
+          callers.add(() -> {
+            for (int i = 0; record(first, "a" + i) == RecordResult.RECORDED; i++) {
+              if (i == 100_000) {
+                throw new AssertionError("never fenced");
+              }
+            }
+            return null;
+          });
           callers.add(() -> actions(takeOver(first, "y")));
           List<Ownership.Action> atTakeover = race("actions and a takeover", callers).get(1);
           requireEqual(

@@ -255,15 +255,13 @@ public abstract class PublicationsContract extends CoordinationContractTest {
           String name = "p" + round;
           VersionedRow read = keyValues().get("source", "a", defaultDeadline()).orElseThrow();
           List<Callable<Boolean>> callers = new ArrayList<>();
-          callers.add(
-              () ->
-                  publish(name, "d", List.of(pin(read)), Publications.MAX_PARTS)
-                      instanceof PublishResult.Created);
-          callers.add(
-              () -> {
-                keyValues().update("source", "a", read.revision(), text("x"), defaultDeadline());
-                return publications().find(name, defaultDeadline()).isPresent();
-              });
+          callers.add(() ->
+              publish(name, "d", List.of(pin(read)), Publications.MAX_PARTS)
+                  instanceof PublishResult.Created);
+          callers.add(() -> {
+            keyValues().update("source", "a", read.revision(), text("x"), defaultDeadline());
+            return publications().find(name, defaultDeadline()).isPresent();
+          });
           List<Boolean> results = race("a publication and a change of its source", callers);
           boolean created = results.get(0);
           boolean seenAfterTheChange = results.get(1);
@@ -285,29 +283,26 @@ public abstract class PublicationsContract extends CoordinationContractTest {
     VersionedRow unrelated = keyValues().create("unrelated", "k", text("0"), defaultDeadline());
     CountDownLatch published = new CountDownLatch(1);
     List<Callable<List<Long>>> callers = new ArrayList<>();
-    callers.add(
-        () -> {
-          try {
-            for (int i = 0; i < 10; i++) {
-              created(publish("p" + i, "d", List.of(), Publications.MAX_PARTS));
-            }
-          } finally {
-            published.countDown();
-          }
-          return List.of();
-        });
-    callers.add(
-        () -> {
-          List<Long> nanos = new ArrayList<>();
-          VersionedRow row = unrelated;
-          do {
-            long start = System.nanoTime();
-            row =
-                keyValues().update("unrelated", "k", row.revision(), text("x"), defaultDeadline());
-            nanos.add(System.nanoTime() - start);
-          } while (published.getCount() > 0);
-          return nanos;
-        });
+    callers.add(() -> {
+      try {
+        for (int i = 0; i < 10; i++) {
+          created(publish("p" + i, "d", List.of(), Publications.MAX_PARTS));
+        }
+      } finally {
+        published.countDown();
+      }
+      return List.of();
+    });
+    callers.add(() -> {
+      List<Long> nanos = new ArrayList<>();
+      VersionedRow row = unrelated;
+      do {
+        long start = System.nanoTime();
+        row = keyValues().update("unrelated", "k", row.revision(), text("x"), defaultDeadline());
+        nanos.add(System.nanoTime() - start);
+      } while (published.getCount() > 0);
+      return nanos;
+    });
     List<Long> nanos = new ArrayList<>(race("publications and unrelated writes", callers).get(1));
     Collections.sort(nanos);
     Duration limit = Contracts.timeLimit(MAX_MEDIAN_LATENCY);

@@ -42,40 +42,38 @@ public abstract class CrashContract extends DiskContractTest {
 
   @Test
   void survivesCrashDuringAndAfterEveryCall() throws IOException {
-    recoverFrom(
-        (opener, disk, crashes) -> {
-          BackendUnderTest.Instance child = opener.open();
-          Script script = new Script(() -> child);
-          for (Call call : Call.values()) {
-            Map<String, String> before = script.expected();
-            List<String> during = List.of();
-            if (call.isAtomic()) {
-              during = disk.saveKillsDuring(() -> script.run(call));
-            } else {
-              script.run(call);
-            }
-            String powerLoss = disk.savePowerLoss();
-            Map<String, String> after = script.expected();
-            during.forEach(
-                image ->
-                    crashes.add(
-                        new Crash(
-                            "DDB-12/torn-by-crash",
-                            "a crash during " + call + " leaves all of it or nothing",
-                            image,
-                            "",
-                            List.of(before, after))));
-            if (call == Call.JOIN || !after.equals(before)) {
-              crashes.add(
-                  new Crash(
-                      "DDB-12/power-loss",
-                      call + " is synced before it returns",
-                      powerLoss,
-                      "",
-                      List.of(after)));
-            }
-          }
-        });
+    recoverFrom((opener, disk, crashes) -> {
+      BackendUnderTest.Instance child = opener.open();
+      Script script = new Script(() -> child);
+      for (Call call : Call.values()) {
+        Map<String, String> before = script.expected();
+        List<String> during = List.of();
+        if (call.isAtomic()) {
+          during = disk.saveKillsDuring(() -> script.run(call));
+        } else {
+          script.run(call);
+        }
+        String powerLoss = disk.savePowerLoss();
+        Map<String, String> after = script.expected();
+        during.forEach(image ->
+            crashes.add(
+                new Crash(
+                    "DDB-12/torn-by-crash",
+                    "a crash during " + call + " leaves all of it or nothing",
+                    image,
+                    "",
+                    List.of(before, after))));
+        if (call == Call.JOIN || !after.equals(before)) {
+          crashes.add(
+              new Crash(
+                  "DDB-12/power-loss",
+                  call + " is synced before it returns",
+                  powerLoss,
+                  "",
+                  List.of(after)));
+        }
+      }
+    });
   }
 
   /** Recovery must keep what it found, and leave the log as usable as a clean start does. */
@@ -115,61 +113,58 @@ public abstract class CrashContract extends DiskContractTest {
   /** In a group commit, every member must wait for a sync that began after its own write. */
   @Test
   void syncsEachOfConcurrentCommits() throws IOException {
-    recoverFrom(
-        (opener, disk, crashes) -> {
-          StorageEngine storage = opener.open().storage();
-          StoredTable table = new Model(() -> storage).create(TableId.random(), "Group", 1);
-          Race.run(
-              WRITERS,
-              writer ->
-                  () -> {
-                    for (int i = 0; i < 4; i++) {
-                      Entry entry = Script.entry(writer + "-" + i);
-                      assertInstanceOf(
-                          CommitOutcome.Applied.class,
-                          Commits.commit(storage, put(table, entry), Model.deadline()));
-                      crashes.add(
-                          powerLoss(
-                              disk,
-                              "each of concurrent commits is synced before it is Applied",
-                              table,
-                              entry));
-                    }
-                    return null;
-                  });
-        });
+    recoverFrom((opener, disk, crashes) -> {
+      StorageEngine storage = opener.open().storage();
+      StoredTable table = new Model(() -> storage).create(TableId.random(), "Group", 1);
+      Race.run(
+          WRITERS,
+          writer ->
+              () -> {
+                for (int i = 0; i < 4; i++) {
+                  Entry entry = Script.entry(writer + "-" + i);
+                  assertInstanceOf(
+                      CommitOutcome.Applied.class,
+                      Commits.commit(storage, put(table, entry), Model.deadline()));
+                  crashes.add(
+                      powerLoss(
+                          disk,
+                          "each of concurrent commits is synced before it is Applied",
+                          table,
+                          entry));
+                }
+                return null;
+              });
+    });
   }
 
   /** The engine uses such a check to learn whether a write with an unknown outcome is durable. */
   @Test
   void syncsEntryThatCheckConfirms() throws IOException {
-    recoverFrom(
-        (opener, disk, crashes) -> {
-          StorageEngine storage = opener.open().storage();
-          StoredTable table = new Model(() -> storage).create(TableId.random(), "Checked", 1);
-          for (int i = 0; i < 5; i++) {
-            Entry entry = Script.entry("" + i);
-            Change check =
-                Change.check(table.id(), Spaces.ITEMS, entry.key(), Expectation.unchanged(entry));
-            CompletableFuture<CommitOutcome> write =
-                Commits.begin(storage, put(table, entry), Model.deadline());
-            assertTrue(
-                Wait.until(
-                    Model.deadline(),
-                    Duration.ofMillis(1),
-                    () ->
-                        Commits.commit(
-                                storage,
-                                new Batch(WriteId.fresh(), List.of(table.at()), List.of(check)),
-                                Model.deadline())
-                            instanceof CommitOutcome.Applied),
-                "a check finds a committed entry");
-            crashes.add(
-                powerLoss(
-                    disk, "an entry is synced before a check of it is Applied", table, entry));
-            Commits.await(write, Model.deadline());
-          }
-        });
+    recoverFrom((opener, disk, crashes) -> {
+      StorageEngine storage = opener.open().storage();
+      StoredTable table = new Model(() -> storage).create(TableId.random(), "Checked", 1);
+      for (int i = 0; i < 5; i++) {
+        Entry entry = Script.entry("" + i);
+        Change check =
+            Change.check(table.id(), Spaces.ITEMS, entry.key(), Expectation.unchanged(entry));
+        CompletableFuture<CommitOutcome> write =
+            Commits.begin(storage, put(table, entry), Model.deadline());
+        assertTrue(
+            Wait.until(
+                Model.deadline(),
+                Duration.ofMillis(1),
+                () ->
+                    Commits.commit(
+                            storage,
+                            new Batch(WriteId.fresh(), List.of(table.at()), List.of(check)),
+                            Model.deadline())
+                        instanceof CommitOutcome.Applied),
+            "a check finds a committed entry");
+        crashes.add(
+            powerLoss(disk, "an entry is synced before a check of it is Applied", table, entry));
+        Commits.await(write, Model.deadline());
+      }
+    });
   }
 
   /**
@@ -181,22 +176,20 @@ public abstract class CrashContract extends DiskContractTest {
         Boolean.parseBoolean(
             String.valueOf(backendUnderTest().properties().get(BackendProperties.NON_BLOCKING)));
     requireObservable(declared, "NON_BLOCKING, which the backend does not declare");
-    recoverFrom(
-        (opener, disk, crashes) -> {
-          StorageEngine storage = opener.open().storage();
-          StoredTable table = new Model(() -> storage).create(TableId.random(), "Prompt", 1);
-          boolean waits =
-              IntStream.range(0, 20)
-                  .allMatch(
-                      i ->
-                          Commits.begin(storage, put(table, Script.entry("" + i)), Model.deadline())
-                              .isDone());
-          require(
-              "VEND-4/non-blocking",
-              "commit returns before its sync",
-              !waits,
-              () -> "it waited 20 times of 20");
-        });
+    recoverFrom((opener, disk, crashes) -> {
+      StorageEngine storage = opener.open().storage();
+      StoredTable table = new Model(() -> storage).create(TableId.random(), "Prompt", 1);
+      boolean waits =
+          IntStream.range(0, 20)
+              .allMatch(i ->
+                  Commits.begin(storage, put(table, Script.entry("" + i)), Model.deadline())
+                      .isDone());
+      require(
+          "VEND-4/non-blocking",
+          "commit returns before its sync",
+          !waits,
+          () -> "it waited 20 times of 20");
+    });
   }
 
   private static Batch put(StoredTable table, Entry entry) {

@@ -71,24 +71,22 @@ public abstract class DiskContractTest extends ContractTest {
   final void recoverFrom(Scenario... scenarios) throws IOException {
     BackendUnderTest.Opener opener = backendUnderTest().opener();
     Disk simulated = disk;
-    whileClosed(
-        () -> {
-          List<Crash> saved = new ArrayList<>();
-          for (Scenario scenario : scenarios) {
-            saved.addAll(
-                disk.run(
-                    () -> {
-                      List<Crash> crashes = new CopyOnWriteArrayList<>();
-                      scenario.run(opener, simulated, crashes);
-                      return crashes;
-                    }));
-          }
-          requireObservable(disk.sawWrites(), "the database's writes, which bypass the C library");
-          for (Crash crash : saved) {
-            disk.restore(crash.image());
-            recover(crash);
-          }
-        });
+    whileClosed(() -> {
+      List<Crash> saved = new ArrayList<>();
+      for (Scenario scenario : scenarios) {
+        saved.addAll(
+            disk.run(() -> {
+              List<Crash> crashes = new CopyOnWriteArrayList<>();
+              scenario.run(opener, simulated, crashes);
+              return crashes;
+            }));
+      }
+      requireObservable(disk.sawWrites(), "the database's writes, which bypass the C library");
+      for (Crash crash : saved) {
+        disk.restore(crash.image());
+        recover(crash);
+      }
+    });
   }
 
   private void recover(Crash crash) {

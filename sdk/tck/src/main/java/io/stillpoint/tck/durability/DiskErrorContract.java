@@ -100,12 +100,11 @@ public abstract class DiskErrorContract extends DiskContractTest {
   @ValueSource(strings = {"WRITE", "SYNC"})
   void reportsTrueOutcomeOfFailedWrite(String failing) throws IOException {
     Disk.Fault fault = Disk.Fault.valueOf(failing);
-    recoverFrom(
-        (opener, disk, crashes) -> {
-          for (String call : List.of("commit", "load", "alter", "delete", "create")) {
-            crashes.addAll(failWrite(opener.open(), disk, fault, call));
-          }
-        });
+    recoverFrom((opener, disk, crashes) -> {
+      for (String call : List.of("commit", "load", "alter", "delete", "create")) {
+        crashes.addAll(failWrite(opener.open(), disk, fault, call));
+      }
+    });
     requireObservable(
         disk.hasFailed(), "a failed " + fault + ", because the database made no such call");
   }
@@ -182,11 +181,9 @@ public abstract class DiskErrorContract extends DiskContractTest {
     BackendUnderTest.Opener opener = backendUnderTest().opener();
     Disk simulated = disk;
     String name = table.name();
-    whileClosed(
-        () ->
-            disk.run(() -> failReads(opener, simulated, name, reads))
-                .forEach(
-                    read -> noteUnobserved("a disk error in " + read + ", which read no file")));
+    whileClosed(() ->
+        disk.run(() -> failReads(opener, simulated, name, reads))
+            .forEach(read -> noteUnobserved("a disk error in " + read + ", which read no file")));
   }
 
   /** Loads more than a cache holds after a restart. Random values resist compression. */
@@ -199,12 +196,11 @@ public abstract class DiskErrorContract extends DiskContractTest {
           table.id(),
           Spaces.FIRST_INDEX,
           IntStream.range(from, from + 500)
-              .mapToObj(
-                  i -> {
-                    byte[] content = new byte[2000];
-                    random.nextBytes(content);
-                    return Script.entry("p", "" + i, Bytes.wrap(content));
-                  })
+              .mapToObj(i -> {
+                byte[] content = new byte[2000];
+                random.nextBytes(content);
+                return Script.entry("p", "" + i, Bytes.wrap(content));
+              })
               .toList());
     }
     storage().flush(Model.deadline());

@@ -60,17 +60,16 @@ public abstract class DurabilityContract extends ContractTest {
   void keepsCallWhenKilled(Call last) throws Exception {
     BackendUnderTest.Opener opener = backendUnderTest().opener();
     Map<String, String> expected = new TreeMap<>();
-    whileClosed(
-        () ->
-            expected.putAll(
-                Isolated.inProcess(
-                    Map.of(),
-                    () -> {
-                      BackendUnderTest.Instance child = opener.open();
-                      Script script = new Script(() -> child);
-                      EnumSet.range(Call.JOIN, last).forEach(script::run);
-                      return script.expected();
-                    })));
+    whileClosed(() ->
+        expected.putAll(
+            Isolated.inProcess(
+                Map.of(),
+                () -> {
+                  BackendUnderTest.Instance child = opener.open();
+                  Script script = new Script(() -> child);
+                  EnumSet.range(Call.JOIN, last).forEach(script::run);
+                  return script.expected();
+                })));
     requireStored("DDB-12/kill", "a kill after " + last, expected);
   }
 

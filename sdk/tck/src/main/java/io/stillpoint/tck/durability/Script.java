@@ -245,12 +245,11 @@ final class Script {
     Batch batch = model.batch(List.of(replace(key)));
     storage()
         .lock(batch.tables(), List.of(new ReadKey(main, Spaces.ITEMS, key)), Model.deadline())
-        .ifPresent(
-            lock -> {
-              try (lock) {
-                model.record(batch, lock.commit(batch));
-              }
-            });
+        .ifPresent(lock -> {
+          try (lock) {
+            model.record(batch, lock.commit(batch));
+          }
+        });
   }
 
   static Change put(TableId table, int space, Entry entry) {
@@ -274,10 +273,8 @@ final class Script {
   /** Every 300th entry is large, in case a backend treats large writes differently. */
   private static List<Entry> entries(String prefix, int count) {
     return IntStream.range(0, count)
-        .mapToObj(
-            i ->
-                entry(
-                    prefix + i % 5, "" + i, Bytes.utf8("x".repeat(i % 300 == 299 ? 300_000 : 100))))
+        .mapToObj(i ->
+            entry(prefix + i % 5, "" + i, Bytes.utf8("x".repeat(i % 300 == 299 ? 300_000 : 100))))
         .toList();
   }
 

@@ -44,12 +44,11 @@ public abstract class UpgradeContract extends ContractTest {
   void leavesDataThatPreviousVersionReads() throws IOException {
     requireSameSchema();
     upgrade();
-    whileClosed(
-        () -> {
-          try (Instance previous = previous().open()) {
-            takeTurn(ROLLBACK, previous);
-          }
-        });
+    whileClosed(() -> {
+      try (Instance previous = previous().open()) {
+        takeTurn(ROLLBACK, previous);
+      }
+    });
     takeTurn(UPGRADE, instance());
   }
 

@@ -66,9 +66,8 @@ final class VariedMetadata {
           read(
               ContractAssertions.present(
                   instance.coordination(), "the other version's coordination store"));
-      expected.forEach(
-          (what, value) ->
-              requireEqual(ID, "the store has the same " + what, value, actual.get(what)));
+      expected.forEach((what, value) ->
+          requireEqual(ID, "the store has the same " + what, value, actual.get(what)));
     }
   }
 
@@ -99,13 +98,12 @@ final class VariedMetadata {
                 name, value, sources, List.of(value, Bytes.utf8("part")), Optional.empty()),
             deadline);
     ownership(store)
-        .ifPresent(
-            owners -> {
-              var won =
-                  assertInstanceOf(
-                      Ownership.AcquireResult.Won.class, owners.acquire(name, "owner", deadline));
-              requireEpoch(won.token());
-            });
+        .ifPresent(owners -> {
+          var won =
+              assertInstanceOf(
+                  Ownership.AcquireResult.Won.class, owners.acquire(name, "owner", deadline));
+          requireEpoch(won.token());
+        });
   }
 
   private void finish(CoordinationStore store, String name) {
@@ -161,26 +159,24 @@ final class VariedMetadata {
           store
               .jobs()
               .find(name, deadline)
-              .map(
-                  job ->
-                      List.of(
-                          job.queue(),
-                          job.payload(),
-                          job.state(),
-                          job.generation(),
-                          job.progress(),
-                          job.result())));
+              .map(job ->
+                  List.of(
+                      job.queue(),
+                      job.payload(),
+                      job.state(),
+                      job.generation(),
+                      job.progress(),
+                      job.result())));
       facts.put(
           "publication " + name,
           store
               .publications()
               .find(name, deadline)
-              .map(
-                  found ->
-                      List.of(
-                          found,
-                          store.publications().parts(found.id(), deadline),
-                          store.publications().sources(found.id(), deadline))));
+              .map(found ->
+                  List.of(
+                      found,
+                      store.publications().parts(found.id(), deadline),
+                      store.publications().sources(found.id(), deadline))));
       facts.put(
           "owner's generation of " + name,
           ownership(store)

@@ -70,11 +70,9 @@ public abstract class ContractTest {
   void openInstance() throws IOException {
     backend =
         source
-            .orElseThrow(
-                () ->
-                    new AssertionError(
-                        getClass().getName()
-                            + " or an enclosing class must implement BackendSource"))
+            .orElseThrow(() ->
+                new AssertionError(
+                    getClass().getName() + " or an enclosing class must implement BackendSource"))
             .backend();
     instance = openFirst();
     if (needsCoordinationStore() && instance.coordination() == null) {

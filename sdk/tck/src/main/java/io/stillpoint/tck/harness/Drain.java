@@ -37,18 +37,17 @@ public final class Drain {
     AtomicInteger count = new AtomicInteger();
     List<Entry> entries = new ArrayList<>();
     FutureTask<List<Entry>> reading =
-        new FutureTask<>(
-            () -> {
-              for (Entry entry = cursor.next(); entry != null; entry = cursor.next()) {
-                if (count.incrementAndGet() <= MAX_RETAINED) {
-                  entries.add(entry);
-                }
-                if (Thread.interrupted()) {
-                  throw new InterruptedException("the drain's deadline passed");
-                }
-              }
-              return entries;
-            });
+        new FutureTask<>(() -> {
+          for (Entry entry = cursor.next(); entry != null; entry = cursor.next()) {
+            if (count.incrementAndGet() <= MAX_RETAINED) {
+              entries.add(entry);
+            }
+            if (Thread.interrupted()) {
+              throw new InterruptedException("the drain's deadline passed");
+            }
+          }
+          return entries;
+        });
     Threads.start("stillpoint-tck-drain", reading);
     try {
       return reading.get(seconds, TimeUnit.SECONDS);

@@ -151,15 +151,14 @@ public final class Isolated {
   private static void writeProperties(Set<String> names, Path folder) throws IOException {
     Properties inherited = new Properties();
     System.getProperties()
-        .forEach(
-            (key, value) -> {
-              if (key instanceof String name
-                  && value instanceof String text
-                  && names.contains(name)
-                  && !OWN_PROPERTY.matcher(name).matches()) {
-                inherited.setProperty(name, text);
-              }
-            });
+        .forEach((key, value) -> {
+          if (key instanceof String name
+              && value instanceof String text
+              && names.contains(name)
+              && !OWN_PROPERTY.matcher(name).matches()) {
+            inherited.setProperty(name, text);
+          }
+        });
     try (OutputStream out = Files.newOutputStream(folder.resolve("properties"))) {
       inherited.store(out, null);
     }

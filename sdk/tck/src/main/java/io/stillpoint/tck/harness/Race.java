@@ -32,11 +32,10 @@ public final class Race {
       List<Future<T>> futures = new ArrayList<>();
       for (Callable<T> caller : callers) {
         futures.add(
-            pool.submit(
-                () -> {
-                  barrier.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-                  return caller.call();
-                }));
+            pool.submit(() -> {
+              barrier.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+              return caller.call();
+            }));
       }
       List<T> results = new ArrayList<>();
       for (Future<T> future : futures) {

@@ -102,9 +102,8 @@ public final class Boundaries {
         IntStream.range(0, numbers.length)
             .filter(i -> (hashes[i] * total) >> 32 != ((hashes[i] + outward) * total) >> 32)
             .limit(KEYS_PER_EDGE)
-            .forEach(
-                i ->
-                    edges.add(new Edge(partition(numbers[i]), segmentOf(hashes[i], total), first)));
+            .forEach(i ->
+                edges.add(new Edge(partition(numbers[i]), segmentOf(hashes[i], total), first)));
       }
     }
     return edges;

@@ -157,11 +157,10 @@ public final class CheckedReads {
   /** Returns what entries count toward the byte limit of a page. */
   public static long bytes(List<Entry> entries, Fetch fetch) {
     return entries.stream()
-        .mapToLong(
-            entry ->
-                (long) entry.key().partition().length()
-                    + entry.key().sort().length()
-                    + fetch.of(entry.value()).length())
+        .mapToLong(entry ->
+            (long) entry.key().partition().length()
+                + entry.key().sort().length()
+                + fetch.of(entry.value()).length())
         .sum();
   }
 
@@ -181,14 +180,11 @@ public final class CheckedReads {
             partition -> segment == null || segment.contains(EntryHeader.segmentHash(partition)))
         .filter(partition -> start.isEmpty() || partitionOrder.compare(partition, start) >= 0)
         .sorted(partitionOrder)
-        .flatMap(
-            partition -> {
-              SortRange sorts =
-                  partition.equals(start)
-                      ? new SortRange(range.first().sort(), null)
-                      : SortRange.ALL;
-              return within(all, new KeyRange.OfPartition(partition, sorts, false)).stream();
-            })
+        .flatMap(partition -> {
+          SortRange sorts =
+              partition.equals(start) ? new SortRange(range.first().sort(), null) : SortRange.ALL;
+          return within(all, new KeyRange.OfPartition(partition, sorts, false)).stream();
+        })
         .toList();
   }
 

@@ -130,10 +130,9 @@ final class Rejections {
     List<Change> checks =
         keys.stream()
             .filter(at -> !Spaces.isDerived(at.space()))
-            .map(
-                at ->
-                    Change.check(
-                        at.table(), at.space(), at.key(), Expectation.unchanged(model.entry(at))))
+            .map(at ->
+                Change.check(
+                    at.table(), at.space(), at.key(), Expectation.unchanged(model.entry(at))))
             .toList();
     requireStale("a commit of checks", wrong, () -> commit(planned, checks));
     requireStale(

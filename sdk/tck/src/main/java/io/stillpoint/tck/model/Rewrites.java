@@ -205,17 +205,16 @@ public final class Rewrites {
   private void addReader(
       String id, String reader, List<ReadKey> keys, Fetch fetch, Supplier<List<Entry>> read) {
     String rule = reader + " shows all of one current batch of " + positions.size() + " changes";
-    readers.add(
-        () -> {
-          int oldest = acknowledged;
-          List<Entry> entries = read.get();
-          require(
-              id,
-              rule,
-              IntStream.range(oldest, begun.size())
-                  .anyMatch(batch -> entries.equals(left(batch, keys, fetch))),
-              () -> describe(entries, oldest));
-        });
+    readers.add(() -> {
+      int oldest = acknowledged;
+      List<Entry> entries = read.get();
+      require(
+          id,
+          rule,
+          IntStream.range(oldest, begun.size())
+              .anyMatch(batch -> entries.equals(left(batch, keys, fetch))),
+          () -> describe(entries, oldest));
+    });
   }
 
   private String describe(List<Entry> entries, int oldest) {

@@ -144,11 +144,10 @@ public abstract class InstantContract extends SnapshotContractTest {
     Spaces.FIXED.forEach(space -> before.put(space, List.copyOf(model.space(id, space).values())));
     try (TableSnapshot snapshot = openRaw("Spaces")) {
       overwrite.run();
-      others.forEach(
-          space ->
-              requireAll(
-                  Lookups.require(before, space),
-                  Drain.all(snapshot.entries(space), "space " + space)));
+      others.forEach(space ->
+          requireAll(
+              Lookups.require(before, space),
+              Drain.all(snapshot.entries(space), "space " + space)));
       EntryCursor items = snapshot.itemsInAnyOrder();
       List<Entry> read = new ArrayList<>(List.of(items.next()));
       overwrite.run();

@@ -100,11 +100,9 @@ public abstract class InterruptionContract extends SnapshotContractTest {
         "CONF-6/index-drop",
         behavior().onIndexDrop(),
         writer -> {
-          writer.alter(
-              d ->
-                  d.withIndexes(
-                      List.of(d.indexes().get(0).with(IndexStatus.DELETING, false)),
-                      d.nextSpace()));
+          writer.alter(d ->
+              d.withIndexes(
+                  List.of(d.indexes().get(0).with(IndexStatus.DELETING, false)), d.nextSpace()));
           writer.alter(d -> d.withIndexes(List.of(), d.nextSpace()));
         });
   }

@@ -61,23 +61,21 @@ public abstract class IsolationContract extends SnapshotContractTest {
             () -> "ended after " + read.size());
         read.add(entry);
       }
-      hooks.ifPresent(
-          h ->
-              ContractAssertions.require(
-                  "CONF-1/paged",
-                  "reading 51 items with a fetch size of 50 takes at least two fetches",
-                  h.roundTrips() - before >= 2,
-                  () -> h.roundTrips() - before + " fetches"));
+      hooks.ifPresent(h ->
+          ContractAssertions.require(
+              "CONF-1/paged",
+              "reading 51 items with a fetch size of 50 takes at least two fetches",
+              h.roundTrips() - before >= 2,
+              () -> h.roundTrips() - before + " fetches"));
       churn(writer);
       long written = hooks.map(SnapshotHooks::roundTrips).orElse(0L);
       read.addAll(Drain.all(items, "the rest of 700 items after the writes"));
-      hooks.ifPresent(
-          h ->
-              ContractAssertions.require(
-                  "CONF-1/read-after-writes",
-                  "the remaining items are fetched on demand",
-                  h.roundTrips() > written,
-                  () -> "no fetch after the writer's last commit"));
+      hooks.ifPresent(h ->
+          ContractAssertions.require(
+              "CONF-1/read-after-writes",
+              "the remaining items are fetched on demand",
+              h.roundTrips() > written,
+              () -> "no fetch after the writer's last commit"));
       requireItems("CONF-1", read, items(0, ITEMS, 0));
       requireOrder(writer, snapshot, read);
     }

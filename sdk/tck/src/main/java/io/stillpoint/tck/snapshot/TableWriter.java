@@ -173,9 +173,8 @@ final class TableWriter {
                 new IndexEntry(key, id, CanonicalJson.encode(item))
                     .value(indexKey, Math.toIntExact(ItemSize.of(item)))));
       }
-      obsolete.forEach(
-          indexKey ->
-              changes.add(Change.delete(table.id(), index.space(), indexKey, Expectation.any())));
+      obsolete.forEach(indexKey ->
+          changes.add(Change.delete(table.id(), index.space(), indexKey, Expectation.any())));
     }
     return changes;
   }

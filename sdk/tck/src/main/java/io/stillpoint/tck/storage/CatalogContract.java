@@ -269,11 +269,10 @@ public abstract class CatalogContract extends ContractTest {
     StoredTable table = createTable("Music");
     put(table.at(), key("p", "s"), "x");
     Optional<StoredTable> remaining = storage().delete(table.id(), defaultDeadline());
-    remaining.ifPresent(
-        deleting -> {
-          assertEquals(TableState.DELETING, deleting.state());
-          assertEquals(table.name(), deleting.name());
-        });
+    remaining.ifPresent(deleting -> {
+      assertEquals(TableState.DELETING, deleting.state());
+      assertEquals(table.name(), deleting.name());
+    });
     assertThrows(StaleRevisionException.class, () -> value(table.at(), key("p", "s")));
     assertEquals(
         io.stillpoint.api.storage.CommitOutcome.Stale.class,

@@ -109,10 +109,9 @@ public abstract class ExclusiveContract extends ContractTest {
 
   @Test
   void releasesDatabaseOnClose() throws Exception {
-    whileClosed(
-        () -> {
-          requireOpened("another class loader", Isolated.inClassLoader(attempt()));
-          requireOpened("another process", Isolated.inProcess(Map.of(), attempt()));
-        });
+    whileClosed(() -> {
+      requireOpened("another class loader", Isolated.inClassLoader(attempt()));
+      requireOpened("another process", Isolated.inProcess(Map.of(), attempt()));
+    });
   }
 }

@@ -271,10 +271,9 @@ public abstract class ExtremesContract extends ContractTest {
     EntryKey key = key("p", "");
     model.commit(
         Stream.concat(Stream.of(Spaces.ITEMS), indexes.stream())
-            .map(
-                space ->
-                    Change.put(
-                        table, space, key, Expectation.any(), Model.value(key, text("" + space))))
+            .map(space ->
+                Change.put(
+                    table, space, key, Expectation.any(), Model.value(key, text("" + space))))
             .toList());
     long revision = model.table(table).revision();
     for (long other : List.of(revision - 1, revision - (1L << 32))) {

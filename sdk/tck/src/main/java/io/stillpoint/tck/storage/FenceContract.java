@@ -177,11 +177,10 @@ public abstract class FenceContract extends ContractTest {
       repeat(
           1000,
           round ->
-              readers.write(
-                  () -> {
-                    alter();
-                    put(table.at(), MARKER, "" + table.revision());
-                  }));
+              readers.write(() -> {
+                alter();
+                put(table.at(), MARKER, "" + table.revision());
+              }));
     }
   }
 

@@ -172,10 +172,9 @@ public abstract class LinearizabilityContract extends ContractTest {
           new Outcome.ConditionFailed(
               IntStream.range(0, changes.size())
                   .mapToObj(mismatch.failed()::get)
-                  .map(
-                      failed ->
-                          new Outcome.Part(
-                              failed != null, failed == null ? null : image(failed.entry())))
+                  .map(failed ->
+                      new Outcome.Part(
+                          failed != null, failed == null ? null : image(failed.entry())))
                   .toList()));
     } else {
       call.complete(

@@ -65,11 +65,10 @@ public abstract class LockContract extends ContractTest {
   }
 
   private CompletableFuture<CommitOutcome> putConcurrently(EntryKey key) {
-    return CompletableFuture.supplyAsync(
-        () ->
-            commit(
-                table.at(),
-                Change.put(table.id(), Spaces.ITEMS, key, Expectation.any(), text("theirs"))));
+    return CompletableFuture.supplyAsync(() ->
+        commit(
+            table.at(),
+            Change.put(table.id(), Spaces.ITEMS, key, Expectation.any(), text("theirs"))));
   }
 
   /** Returns a time in which a commit would finish, here and now, if nothing blocked it. */

@@ -122,9 +122,8 @@ public abstract class RangeContract extends ContractTest {
     List<Boundaries.Edge> edges = Boundaries.segmentEdges(SEGMENT_TOTALS);
     List<Bytes> partitions = edges.stream().map(Boundaries.Edge::partition).distinct().toList();
     load(partitions.stream().map(partition -> new EntryKey(partition, Bytes.EMPTY)));
-    SPACES.forEach(
-        space ->
-            reads.pages(id, space, new KeyRange.OfSpace(null, new KeyRange.Segment(0, 16)), 1));
+    SPACES.forEach(space ->
+        reads.pages(id, space, new KeyRange.OfSpace(null, new KeyRange.Segment(0, 16)), 1));
     commit(
         partitions.stream()
             .map(partition -> entry(new EntryKey(partition, text("later")), 1))
@@ -133,10 +132,9 @@ public abstract class RangeContract extends ContractTest {
     edges.stream()
         .flatMap(edge -> Stream.of(edge.segment(), edge.neighbor()))
         .distinct()
-        .forEach(
-            segment ->
-                SPACES.forEach(
-                    space -> reads.pages(id, space, new KeyRange.OfSpace(null, segment), 50)));
+        .forEach(segment ->
+            SPACES.forEach(
+                space -> reads.pages(id, space, new KeyRange.OfSpace(null, segment), 50)));
   }
 
   @Test
@@ -294,10 +292,9 @@ public abstract class RangeContract extends ContractTest {
   private void commit(List<Entry> items) {
     List<Change> puts =
         items.stream()
-            .map(
-                item ->
-                    Change.put(id, Spaces.ITEMS, item.key(), Expectation.any(), item.value())
-                        .wantingOld())
+            .map(item ->
+                Change.put(id, Spaces.ITEMS, item.key(), Expectation.any(), item.value())
+                    .wantingOld())
             .toList();
     Limits limits = storage().limits();
     if (puts.size() <= limits.maxBatchEntries()

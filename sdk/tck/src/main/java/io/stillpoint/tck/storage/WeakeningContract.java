@@ -91,12 +91,11 @@ public abstract class WeakeningContract extends ContractTest {
       repeat(
           ROUNDS,
           round ->
-              reader.write(
-                  () -> {
-                    writeRejected();
-                    write(round + 1);
-                    acknowledged.set(round + 1);
-                  }));
+              reader.write(() -> {
+                writeRejected();
+                write(round + 1);
+                acknowledged.set(round + 1);
+              }));
     }
   }
 
@@ -121,42 +120,40 @@ public abstract class WeakeningContract extends ContractTest {
             1_000,
             Fetch.VALUES,
             true);
-    checkDuringWrites(
-        acknowledged -> {
-          List<Integer> page =
-              Stages.await(storage().range(all, defaultDeadline())).entries().stream()
-                  .map(WeakeningContract::version)
-                  .toList();
-          ContractAssertions.require(
-              "DDB-3/read-committed",
-              "a page has every acknowledged write and no rejected one",
-              page.size() == 2 && Collections.min(page) >= acknowledged,
-              () -> page);
-          ContractAssertions.require(
-              "DDB-3/one-instant",
-              "a page is as of one instant unless READ_COMMITTED_RANGES is declared",
-              declares(Weakening.READ_COMMITTED_RANGES) || page.get(0).equals(page.get(1)),
-              () -> page);
-        });
+    checkDuringWrites(acknowledged -> {
+      List<Integer> page =
+          Stages.await(storage().range(all, defaultDeadline())).entries().stream()
+              .map(WeakeningContract::version)
+              .toList();
+      ContractAssertions.require(
+          "DDB-3/read-committed",
+          "a page has every acknowledged write and no rejected one",
+          page.size() == 2 && Collections.min(page) >= acknowledged,
+          () -> page);
+      ContractAssertions.require(
+          "DDB-3/one-instant",
+          "a page is as of one instant unless READ_COMMITTED_RANGES is declared",
+          declares(Weakening.READ_COMMITTED_RANGES) || page.get(0).equals(page.get(1)),
+          () -> page);
+    });
   }
 
   @Test
   void ordersDerivedEntriesWithTheirOwner() throws Exception {
-    checkDuringWrites(
-        acknowledged -> {
-          List<Integer> seen =
-              List.of(
-                  acknowledged,
-                  version(read(table.at(), Spaces.ITEMS, A)),
-                  version(read(table.at(), Spaces.FIRST_INDEX, DERIVED)),
-                  version(read(table.at(), Spaces.DIRTY, A)),
-                  version(read(table.at(), Spaces.ITEMS, A)));
-          ContractAssertions.requireEqual(
-              "DDB-5/derived-order",
-              "consistent reads of the item, its index entry, its queue entry and the item again never go back",
-              seen.stream().sorted().toList(),
-              seen);
-        });
+    checkDuringWrites(acknowledged -> {
+      List<Integer> seen =
+          List.of(
+              acknowledged,
+              version(read(table.at(), Spaces.ITEMS, A)),
+              version(read(table.at(), Spaces.FIRST_INDEX, DERIVED)),
+              version(read(table.at(), Spaces.DIRTY, A)),
+              version(read(table.at(), Spaces.ITEMS, A)));
+      ContractAssertions.requireEqual(
+          "DDB-5/derived-order",
+          "consistent reads of the item, its index entry, its queue entry and the item again never go back",
+          seen.stream().sorted().toList(),
+          seen);
+    });
   }
 
   @Test

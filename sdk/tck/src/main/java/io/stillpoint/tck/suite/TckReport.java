@@ -75,23 +75,20 @@ final class TckReport {
     proved.removeAll(failed);
     proved.removeAll(inconclusive);
     StringJoiner text = new StringJoiner("\n", "TCK report for " + backend + "\n", "\n");
-    sections.forEach(
-        (section, contracts) -> {
-          if (section != Section.PROVED || !proved.isEmpty()) {
-            text.add(section.title + ":");
-          }
-          contracts.forEach(
-              (contract, details) -> {
-                if (section != Section.PROVED) {
-                  details.forEach(
-                      detail -> text.add("  " + contract + ": " + detail.replace("\n", "\n  ")));
-                } else if (proved.contains(contract)) {
-                  text.add(
-                      "  %s (%d passed): %s"
-                          .formatted(contract, details.size(), Contracts.text(contract)));
-                }
-              });
-        });
+    sections.forEach((section, contracts) -> {
+      if (section != Section.PROVED || !proved.isEmpty()) {
+        text.add(section.title + ":");
+      }
+      contracts.forEach((contract, details) -> {
+        if (section != Section.PROVED) {
+          details.forEach(
+              detail -> text.add("  " + contract + ": " + detail.replace("\n", "\n  ")));
+        } else if (proved.contains(contract)) {
+          text.add(
+              "  %s (%d passed): %s".formatted(contract, details.size(), Contracts.text(contract)));
+        }
+      });
+    });
     text.add("Never tested: " + Contracts.text("untested"));
     caveats.forEach(text::add);
     if (Contracts.isBusy()) {

@@ -100,12 +100,9 @@ final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback 
       checkRepetitions(backend, report);
       for (Class<?> contract : BackendTck.class.getDeclaredClasses()) {
         missing(features, contract)
-            .ifPresent(
-                feature ->
-                    report.add(
-                        TckReport.Section.NOT_APPLICABLE,
-                        Contracts.name(contract),
-                        feature.absence));
+            .ifPresent(feature ->
+                report.add(
+                    TckReport.Section.NOT_APPLICABLE, Contracts.name(contract), feature.absence));
       }
       return new Run(features, report);
     } catch (IOException e) {

@@ -21,31 +21,28 @@ class DiskTest {
   void keepsOnlyWhatWasSynced(@TempDir Path folder, @TempDir Path work) throws Exception {
     Disk disk = Disk.compile(folder, work);
     String image =
-        disk.run(
-            () -> {
-              Path files = Path.of(disk.folder());
-              Files.writeString(files.resolve("unsynced"), "a");
-              Files.writeString(
-                  files.resolve("dsync"), "a", StandardOpenOption.CREATE, StandardOpenOption.DSYNC);
-              try (FileOutputStream stream =
-                      new FileOutputStream(files.resolve("stream").toFile());
-                  RandomAccessFile channel =
-                      new RandomAccessFile(files.resolve("channel").toFile(), "rw");
-                  RandomAccessFile mapped =
-                      new RandomAccessFile(files.resolve("mapped").toFile(), "rw")) {
-                stream.write('a');
-                stream.getFD().sync();
-                stream.write('b');
-                channel.write('a');
-                channel.getChannel().force(false);
-                MappedByteBuffer memory =
-                    mapped.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, 1);
-                memory.put((byte) 'a');
-                memory.force();
-              }
-              Files.move(files.resolve("channel"), files.resolve("renamed"));
-              return disk.savePowerLoss();
-            });
+        disk.run(() -> {
+          Path files = Path.of(disk.folder());
+          Files.writeString(files.resolve("unsynced"), "a");
+          Files.writeString(
+              files.resolve("dsync"), "a", StandardOpenOption.CREATE, StandardOpenOption.DSYNC);
+          try (FileOutputStream stream = new FileOutputStream(files.resolve("stream").toFile());
+              RandomAccessFile channel =
+                  new RandomAccessFile(files.resolve("channel").toFile(), "rw");
+              RandomAccessFile mapped =
+                  new RandomAccessFile(files.resolve("mapped").toFile(), "rw")) {
+            stream.write('a');
+            stream.getFD().sync();
+            stream.write('b');
+            channel.write('a');
+            channel.getChannel().force(false);
+            MappedByteBuffer memory = mapped.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, 1);
+            memory.put((byte) 'a');
+            memory.force();
+          }
+          Files.move(files.resolve("channel"), files.resolve("renamed"));
+          return disk.savePowerLoss();
+        });
     disk.restore(image);
     assertEquals("", Files.readString(folder.resolve("unsynced")));
     for (String synced : List.of("dsync", "stream", "renamed", "mapped")) {

@@ -61,18 +61,17 @@ public final class KnownRoles implements RoleDirectory {
       this.region = region;
       record
           .access()
-          .forEach(
-              (id, definition) -> {
-                if (definition instanceof RoleDefinition role) {
-                  Source source = new Source(id, role, sessionEpoch(id, record), region);
-                  DeclaredRole parsed =
-                      Objects.requireNonNullElseGet(reusable.get(source), source::parse);
-                  bySource.put(source, parsed);
-                  byId.put(id, parsed);
-                } else if (definition instanceof IssuerDefinition issuer) {
-                  issuers.add(toIssuer(id, issuer));
-                }
-              });
+          .forEach((id, definition) -> {
+            if (definition instanceof RoleDefinition role) {
+              Source source = new Source(id, role, sessionEpoch(id, record), region);
+              DeclaredRole parsed =
+                  Objects.requireNonNullElseGet(reusable.get(source), source::parse);
+              bySource.put(source, parsed);
+              byId.put(id, parsed);
+            } else if (definition instanceof IssuerDefinition issuer) {
+              issuers.add(toIssuer(id, issuer));
+            }
+          });
     }
 
     @SuppressWarnings("ReferenceEquality") // Every request asks, and equals would read all roles.

@@ -90,17 +90,16 @@ public final class RoleAdmin implements Roles {
     List<Summary> all = new ArrayList<>();
     latest()
         .access()
-        .forEach(
-            (id, definition) -> {
-              if (definition instanceof RoleDefinition role) {
-                all.add(
-                    new Summary(
-                        id,
-                        RoleDefinition.arnOf(role.account(), role.name()),
-                        role,
-                        roles.findById(id).flatMap(DeclaredRole::problem)));
-              }
-            });
+        .forEach((id, definition) -> {
+          if (definition instanceof RoleDefinition role) {
+            all.add(
+                new Summary(
+                    id,
+                    RoleDefinition.arnOf(role.account(), role.name()),
+                    role,
+                    roles.findById(id).flatMap(DeclaredRole::problem)));
+          }
+        });
     all.sort(Comparator.comparing(Summary::arn));
     return all;
   }
@@ -153,28 +152,26 @@ public final class RoleAdmin implements Roles {
   }
 
   private void update(String subject, UnaryOperator<AccessDefinition> change) {
-    save(
-        record -> {
-          String id = record.accessId(subject).orElseThrow(() -> notFound(subject));
-          AccessDefinition changed = check(change.apply(Lookups.require(record.access(), id)));
-          if (!changed.subject().equals(subject)) {
-            throw new IllegalArgumentException("cannot rename " + subject);
-          }
-          return record.withAccess(id, changed);
-        });
+    save(record -> {
+      String id = record.accessId(subject).orElseThrow(() -> notFound(subject));
+      AccessDefinition changed = check(change.apply(Lookups.require(record.access(), id)));
+      if (!changed.subject().equals(subject)) {
+        throw new IllegalArgumentException("cannot rename " + subject);
+      }
+      return record.withAccess(id, changed);
+    });
   }
 
   private void save(UnaryOperator<DeploymentRecord> change) {
     AdminErrors.translate(
         STATUS_COMMANDS,
         () ->
-            store.update(
-                record -> {
-                  DeploymentRecord changed = change.apply(record);
-                  requireRoom(record, changed);
-                  store.requireServersCanFollow();
-                  return changed;
-                }));
+            store.update(record -> {
+              DeploymentRecord changed = change.apply(record);
+              requireRoom(record, changed);
+              store.requireServersCanFollow();
+              return changed;
+            }));
   }
 
   /** A merge can exceed the limit, and roles must then still be able to shrink. */

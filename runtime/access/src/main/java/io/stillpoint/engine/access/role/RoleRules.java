@@ -70,9 +70,8 @@ final class RoleRules {
       policy.usedKeys().stream()
           .filter(ConditionKeys::isClaim)
           .map(key -> key.substring(0, key.lastIndexOf(':')))
-          .filter(
-              provider ->
-                  issuers.stream().map(Issuer::provider).noneMatch(provider::equalsIgnoreCase))
+          .filter(provider ->
+              issuers.stream().map(Issuer::provider).noneMatch(provider::equalsIgnoreCase))
           .map(
               "The role uses claims of %s. No caller has them until issuer:add declares that issuer in the role's account."
                   ::formatted)

@@ -48,9 +48,8 @@ public record SessionIdentity(
   public Principal principal(DeclaredRole role, Instant issued, String region) {
     List<Policy> policies = new ArrayList<>(role.policies());
     policy
-        .map(
-            json ->
-                Policy.parseStored(Policy.Kind.SESSION, POLICY_NAME, json, role.account(), region))
+        .map(json ->
+            Policy.parseStored(Policy.Kind.SESSION, POLICY_NAME, json, role.account(), region))
         .ifPresent(policies::add);
     Map<String, List<String>> keys = new HashMap<>(claims);
     keys.put(ConditionKeys.PRINCIPAL_ARN, List.of(role.arn()));

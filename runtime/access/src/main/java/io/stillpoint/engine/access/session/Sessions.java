@@ -110,9 +110,8 @@ public final class Sessions {
     OpenSession cached = byKeyId.getIfPresent(keyId);
     if (cached != null && cached.token().equals(token)) {
       return validate(cached.session)
-          .map(
-              role ->
-                  role.equals(cached.role()) ? cached : cache(keyId, token, cached.session, role));
+          .map(role ->
+              role.equals(cached.role()) ? cached : cache(keyId, token, cached.session, role));
     }
     return ring.state().masterKeys().stream()
         .flatMap(master -> SessionTokens.open(token, keyId, master).stream())

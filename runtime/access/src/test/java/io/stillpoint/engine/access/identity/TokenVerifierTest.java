@@ -175,12 +175,11 @@ class TokenVerifierTest {
             JWSAlgorithm.ES512, new ECKeyGenerator(Curve.P_521).generate());
     issuer =
         signer.declare(new Issuer.StoredKeys(new JWKSet(List.copyOf(keys.values())).toString()));
-    keys.forEach(
-        (algorithm, key) -> {
-          String token =
-              new TestIssuer(signer.url(), key).sign(new JWSHeader(algorithm), new Payload(claims));
-          assertInstanceOf(Verified.class, verify(token));
-        });
+    keys.forEach((algorithm, key) -> {
+      String token =
+          new TestIssuer(signer.url(), key).sign(new JWSHeader(algorithm), new Payload(claims));
+      assertInstanceOf(Verified.class, verify(token));
+    });
   }
 
   /** Returns a token with one claim changed, or left out if the value is null. */

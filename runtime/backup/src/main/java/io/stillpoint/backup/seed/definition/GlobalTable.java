@@ -28,11 +28,10 @@ record GlobalTable(String region, Consumer<String> notes) {
             .update(
                 INDEXES,
                 indexes ->
-                    indexes.map(
-                        index ->
-                            withCapacity(
-                                index.withAll(
-                                    requireNonNullElse(overrides.remove(nameOf(index)), index)))));
+                    indexes.map(index ->
+                        withCapacity(
+                            index.withAll(
+                                requireNonNullElse(overrides.remove(nameOf(index)), index)))));
     if (!overrides.isEmpty()) {
       throw replica.get(INDEXES).error("only the replica has the indexes " + overrides.keySet());
     }

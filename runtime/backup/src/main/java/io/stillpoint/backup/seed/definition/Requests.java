@@ -22,20 +22,19 @@ record Requests(Consumer<String> notes) {
   Json.Obj convert(Node node, Shape.Struct shape) {
     Map<String, Json> members = new LinkedHashMap<>();
     node.members()
-        .forEach(
-            (name, value) -> {
-              // Generators write an empty list of indexes, which CreateTable rejects.
-              if (!value.isPresent()
-                  || (value instanceof Node.Sequence && value.elements().isEmpty())) {
-                return;
-              }
-              shape.members().stream()
-                  .filter(member -> member.name().equals(name))
-                  .findAny()
-                  .ifPresentOrElse(
-                      member -> members.put(name, value(value, member.shape())),
-                      () -> skip(name, value));
-            });
+        .forEach((name, value) -> {
+          // Generators write an empty list of indexes, which CreateTable rejects.
+          if (!value.isPresent()
+              || (value instanceof Node.Sequence && value.elements().isEmpty())) {
+            return;
+          }
+          shape.members().stream()
+              .filter(member -> member.name().equals(name))
+              .findAny()
+              .ifPresentOrElse(
+                  member -> members.put(name, value(value, member.shape())),
+                  () -> skip(name, value));
+        });
     return new Json.Obj(members);
   }
 

@@ -43,15 +43,12 @@ record TableProperties(Consumer<String> notes) {
     CreateTable request = validate(creation, CreateTable.SHAPE, CreateTable::from);
     List<TableChange> changes = new ArrayList<>();
     change(table, TIME_TO_LIVE, "Enabled")
-        .ifPresent(
-            change ->
-                changes.add(validate(change, UpdateTimeToLive.SHAPE, UpdateTimeToLive::from)));
+        .ifPresent(change ->
+            changes.add(validate(change, UpdateTimeToLive.SHAPE, UpdateTimeToLive::from)));
     change(table, RECOVERY, "PointInTimeRecoveryEnabled")
-        .ifPresent(
-            change ->
-                changes.add(
-                    validate(
-                        change, UpdateContinuousBackups.SHAPE, UpdateContinuousBackups::from)));
+        .ifPresent(change ->
+            changes.add(
+                validate(change, UpdateContinuousBackups.SHAPE, UpdateContinuousBackups::from)));
     return new Definition(id, properties.place(), request, List.copyOf(changes));
   }
 

@@ -35,25 +35,19 @@ final class Template {
     List<Definition> tables = new ArrayList<>();
     root.get("Resources")
         .members()
-        .forEach(
-            (id, resource) -> {
-              if (id.startsWith("Fn::") || !resource.get("Type").isPresent()) {
-                skip(
-                    id,
-                    resource,
-                    "it has no Type, and a seed expands no loops, includes or macros");
-              } else if (hasType(
-                  resource, "AWS::CloudFormation::Stack", "AWS::Serverless::Application")) {
-                skip(
-                    id,
-                    resource,
-                    "a nested stack's template is read separately, if it is in the seed");
-              } else if (isTable(resource) && isEnabled(id, resource)) {
-                tables.add(new TableProperties(notes).read(id, properties(id, resource)));
-              } else {
-                skipStreamEvents(id, resource);
-              }
-            });
+        .forEach((id, resource) -> {
+          if (id.startsWith("Fn::") || !resource.get("Type").isPresent()) {
+            skip(id, resource, "it has no Type, and a seed expands no loops, includes or macros");
+          } else if (hasType(
+              resource, "AWS::CloudFormation::Stack", "AWS::Serverless::Application")) {
+            skip(
+                id, resource, "a nested stack's template is read separately, if it is in the seed");
+          } else if (isTable(resource) && isEnabled(id, resource)) {
+            tables.add(new TableProperties(notes).read(id, properties(id, resource)));
+          } else {
+            skipStreamEvents(id, resource);
+          }
+        });
     return tables;
   }
 
@@ -66,12 +60,11 @@ final class Template {
         && find(resource, "Properties", "Events") instanceof Node.Mapping events) {
       events
           .members()
-          .forEach(
-              (name, event) -> {
-                if (find(event, "Type").is("DynamoDB")) {
-                  skipStreamEvent("'" + name + "' of '" + id + "'", event);
-                }
-              });
+          .forEach((name, event) -> {
+            if (find(event, "Type").is("DynamoDB")) {
+              skipStreamEvent("'" + name + "' of '" + id + "'", event);
+            }
+          });
     } else if ((hasType(resource, "AWS::Lambda::EventSourceMapping")
             && find(resource, "Properties").has("StartingPosition"))
         || find(resource, "Properties", "SourceParameters").has("DynamoDBStreamParameters")) {

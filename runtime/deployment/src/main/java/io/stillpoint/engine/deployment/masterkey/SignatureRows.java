@@ -36,11 +36,10 @@ public record SignatureRows(Metadata metadata, DeploymentId deploymentId) {
   /** Writes a signature if its row still has the signature's revision. */
   public void put(StoredSignature row) {
     Bytes value = codec(row.deployment(), row.key(), row.revision()).encode(row);
-    metadata.call(
-        (store, deadline) ->
-            row.revision() == 0
-                ? Rows.of(store).create(COLLECTION, row.key(), value, deadline)
-                : Rows.of(store).update(COLLECTION, row.key(), row.revision(), value, deadline));
+    metadata.call((store, deadline) ->
+        row.revision() == 0
+            ? Rows.of(store).create(COLLECTION, row.key(), value, deadline)
+            : Rows.of(store).update(COLLECTION, row.key(), row.revision(), value, deadline));
   }
 
   void delete(String key) {

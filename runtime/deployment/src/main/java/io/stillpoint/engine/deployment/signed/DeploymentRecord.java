@@ -264,14 +264,13 @@ public record DeploymentRecord(
     declared.values().forEach(declaration -> lines.add(declaration.details()));
     operators
         .values()
-        .forEach(
-            operator ->
-                lines.add(
-                    "operator %s of %s with %s"
-                        .formatted(
-                            operator.name(),
-                            operator.created(),
-                            new TreeSet<>(operator.permissions()))));
+        .forEach(operator ->
+            lines.add(
+                "operator %s of %s with %s"
+                    .formatted(
+                        operator.name(),
+                        operator.created(),
+                        new TreeSet<>(operator.permissions()))));
     triggers.values().forEach(definition -> lines.add("trigger " + definition));
     access.forEach((id, definition) -> lines.add(definition.details() + " (" + id + ")"));
     return lines.stream().sorted().toList();

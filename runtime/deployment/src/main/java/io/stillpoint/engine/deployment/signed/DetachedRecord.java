@@ -103,11 +103,10 @@ public final class DetachedRecord implements OriginalsDeclarations {
       } else if (settings.pid().equals(ServerKeys.PID)) {
         values
             .entrySet()
-            .removeIf(
-                setting ->
-                    ServerKeys.placesTables(setting.getKey())
-                        && !metadata.isHome(setting.getValue())
-                        && !keptInstances.contains(setting.getValue()));
+            .removeIf(setting ->
+                ServerKeys.placesTables(setting.getKey())
+                    && !metadata.isHome(setting.getValue())
+                    && !keptInstances.contains(setting.getValue()));
       }
       return new Declaration.Settings(settings.pid(), values);
     }

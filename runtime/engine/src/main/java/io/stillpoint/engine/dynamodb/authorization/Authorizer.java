@@ -172,15 +172,14 @@ public final class Authorizer {
     CallContext context = CallContext.forBackground(global.caller().account(), deadline);
     Map<String, Optional<TableDefinition>> read = new HashMap<>();
     return accesses.stream()
-        .map(
-            access -> {
-              Optional<TableDefinition> table =
-                  access.table() == null
-                      ? Optional.empty()
-                      : read.computeIfAbsent(
-                          access.table().name(), name -> latest(call, access, context));
-              return new Evaluation(global, access, table.orElse(null));
-            });
+        .map(access -> {
+          Optional<TableDefinition> table =
+              access.table() == null
+                  ? Optional.empty()
+                  : read.computeIfAbsent(
+                      access.table().name(), name -> latest(call, access, context));
+          return new Evaluation(global, access, table.orElse(null));
+        });
   }
 
   private Optional<TableDefinition> latest(Call call, Access access, CallContext context) {

@@ -90,12 +90,11 @@ public record BatchWriteItemOperation(DataPlane engine) implements Operation {
         request.returnItemCollectionMetrics() == ReturnItemCollectionMetrics.SIZE
             ? metrics.measure(context).thenRun(() -> metrics.writeByTable(out))
             : CompletableFuture.completedFuture(null);
-    return measured.thenApply(
-        done -> {
-          capacity.orderBy(results.stream().map(result -> result.table().name()).toList());
-          capacity.writeArray(out);
-          return out.endObject().toBytes();
-        });
+    return measured.thenApply(done -> {
+      capacity.orderBy(results.stream().map(result -> result.table().name()).toList());
+      capacity.writeArray(out);
+      return out.endObject().toBytes();
+    });
   }
 
   private static void writeUnprocessed(JsonWriter out, BatchResult result) {

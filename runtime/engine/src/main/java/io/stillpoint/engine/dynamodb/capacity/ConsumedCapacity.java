@@ -78,21 +78,19 @@ final class ConsumedCapacity {
       return;
     }
     out.name(name).object();
-    indexes.forEach(
-        (index, halfUnits) -> {
-          out.name(index).object();
-          writeUnits(out, halfUnits);
-          out.endObject();
-        });
+    indexes.forEach((index, halfUnits) -> {
+      out.name(index).object();
+      writeUnits(out, halfUnits);
+      out.endObject();
+    });
     out.endObject();
   }
 
   private void writeVectorIndexes(JsonWriter out) {
     if (!vectorBytes.isEmpty()) {
       out.name("VectorIndexes").object();
-      vectorBytes.forEach(
-          (index, bytes) ->
-              out.name(index).object().member("VectorWriteRequestBytes", bytes).endObject());
+      vectorBytes.forEach((index, bytes) ->
+          out.name(index).object().member("VectorWriteRequestBytes", bytes).endObject());
       out.endObject();
     }
   }

@@ -101,15 +101,14 @@ final class AdmissionController {
     long bytes = Math.max(size, Math.min(4 * size, MAX_UNRESERVED_BYTES));
     User user = new User(account, tableNames(call), operation);
     return enter(instances, instance -> backends.bulkhead(instance).enter(user, bytes))
-        .thenCompose(
-            entered -> {
-              // Check again: a suspension that began in between may have drained without this call.
-              if (findSuspension(instances) == null) {
-                return Stages.completed(entered);
-              }
-              release(entered);
-              return admit(account, operation, call, size);
-            });
+        .thenCompose(entered -> {
+          // Check again: a suspension that began in between may have drained without this call.
+          if (findSuspension(instances) == null) {
+            return Stages.completed(entered);
+          }
+          release(entered);
+          return admit(account, operation, call, size);
+        });
   }
 
   /** A combination of tables counts as a table, so that a locked one does not hold up the rest. */
@@ -138,12 +137,11 @@ final class AdmissionController {
     List<Ticket> entered = new ArrayList<>(instances.size());
     // All calls enter in name order, so they cannot deadlock.
     return Stages.call(() -> enter(instances.iterator(), acquire, entered))
-        .whenComplete(
-            (all, failure) -> {
-              if (failure != null) {
-                release(entered);
-              }
-            });
+        .whenComplete((all, failure) -> {
+          if (failure != null) {
+            release(entered);
+          }
+        });
   }
 
   private CompletionStage<List<Ticket>> enter(

@@ -189,17 +189,16 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
     void continueOn(Executor pool, Runnable step) {
       Span queued = timer.begin(Phase.QUEUE);
       try {
-        pool.execute(
-            () -> {
-              queued.end();
-              if (parsers.isClosed()) {
-                reject(WorkerPool.shutdownError());
-              } else if (System.nanoTime() - startNanos > MAX_PARSE_WAIT.toNanos()) {
-                reject(FairPool.backlogError());
-              } else {
-                step.run();
-              }
-            });
+        pool.execute(() -> {
+          queued.end();
+          if (parsers.isClosed()) {
+            reject(WorkerPool.shutdownError());
+          } else if (System.nanoTime() - startNanos > MAX_PARSE_WAIT.toNanos()) {
+            reject(FairPool.backlogError());
+          } else {
+            step.run();
+          }
+        });
       } catch (ServiceException e) {
         reject(e);
       }
@@ -277,11 +276,10 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       long size = Math.max(request.body().length(), memory.bytes());
       Span queued = timer.begin(Phase.QUEUE);
       Stages.call(() -> admission.admit(account(), request.operation(), parsed, size))
-          .whenComplete(
-              (entered, failure) -> {
-                queued.end();
-                start(parsed, authorization, entered, failure);
-              });
+          .whenComplete((entered, failure) -> {
+            queued.end();
+            start(parsed, authorization, entered, failure);
+          });
     }
 
     /** Returns the uncompressed body, and charges its size to the sender. */

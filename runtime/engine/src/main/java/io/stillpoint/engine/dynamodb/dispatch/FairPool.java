@@ -58,14 +58,13 @@ public final class FairPool implements AutoCloseable {
   }
 
   private void submit(String account, Runnable task) {
-    threads.execute(
-        () -> {
-          try {
-            task.run();
-          } finally {
-            submitNext(account);
-          }
-        });
+    threads.execute(() -> {
+      try {
+        task.run();
+      } finally {
+        submitNext(account);
+      }
+    });
   }
 
   /** Queues the account's next task behind those of the other accounts. */

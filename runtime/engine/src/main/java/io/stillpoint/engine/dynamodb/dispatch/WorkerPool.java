@@ -54,11 +54,10 @@ public final class WorkerPool implements Executor, AutoCloseable {
   @Override
   public void execute(Runnable task) {
     try {
-      threads.execute(
-          () -> {
-            task.run();
-            LastException.release();
-          });
+      threads.execute(() -> {
+        task.run();
+        LastException.release();
+      });
     } catch (RejectedExecutionException e) {
       throw threads.isShutdown()
           ? shutdownError()

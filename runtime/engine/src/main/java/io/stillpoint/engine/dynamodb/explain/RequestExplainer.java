@@ -93,10 +93,9 @@ public final class RequestExplainer {
 
   private static ApiOperation inferred(Json.Obj body) {
     return OperationInference.infer(body)
-        .orElseThrow(
-            () ->
-                ServiceException.validation(
-                    "Cannot infer the operation from this request. Name it, as in --operation GetItem."));
+        .orElseThrow(() ->
+            ServiceException.validation(
+                "Cannot infer the operation from this request. Name it, as in --operation GetItem."));
   }
 
   private static Check describe(Principal principal, Verdict verdict) {

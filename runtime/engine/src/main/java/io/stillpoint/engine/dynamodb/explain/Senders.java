@@ -70,10 +70,9 @@ public final class Senders {
     Principal principal =
         credential
             .principal(roles, clock.instant())
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        "The key '" + name + "' has expired or lost its role. See key:list."));
+            .orElseThrow(() ->
+                new AdminException(
+                    "The key '" + name + "' has expired or lost its role. See key:list."));
     return client.authenticatedAs(credential.key().account(), principal);
   }
 
@@ -81,11 +80,10 @@ public final class Senders {
     DeclaredRole role =
         roles
             .findByName(session.account(), session.role())
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        "Account %s has no declared role '%s'. See role:list. For a built-in role, use --key."
-                            .formatted(session.account(), session.role())));
+            .orElseThrow(() ->
+                new AdminException(
+                    "Account %s has no declared role '%s'. See role:list. For a built-in role, use --key."
+                        .formatted(session.account(), session.role())));
     String region = settings.current().region();
     AccessSyntax.requireTags(session.tags());
     SessionIdentity identity =
@@ -107,10 +105,9 @@ public final class Senders {
         roles.issuers(session.account()).stream()
             .filter(issuer -> issuer.url().equals(session.claims().get(ISSUER_CLAIM)))
             .findAny()
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        "A web identity needs the claim iss, with a URL from issuer:list."))
+            .orElseThrow(() ->
+                new AdminException(
+                    "A web identity needs the claim iss, with a URL from issuer:list."))
             .provider();
     return session.claims().entrySet().stream()
         .filter(claim -> !claim.getKey().equals(ISSUER_CLAIM))

@@ -61,11 +61,10 @@ record SingleWriteCall(DataPlane engine, ItemAction action, WriteOptions options
       metrics.add(options.table(), result);
       return metrics
           .measure(context)
-          .thenApply(
-              measured -> {
-                metrics.writeSingle(out);
-                return out.endObject().toBytes();
-              });
+          .thenApply(measured -> {
+            metrics.writeSingle(out);
+            return out.endObject().toBytes();
+          });
     }
     return Stages.completed(out.endObject().toBytes());
   }

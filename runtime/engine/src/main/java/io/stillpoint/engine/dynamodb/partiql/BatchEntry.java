@@ -91,11 +91,10 @@ final class BatchEntry {
   }
 
   CompletionStage<Void> plan(TableAccess access, CallContext context) {
-    return attempt(
-        () -> {
-          callPart.requireAllowed();
-          return access.validate(bound().table(), context, table -> plan(table.definition()));
-        });
+    return attempt(() -> {
+      callPart.requireAllowed();
+      return access.validate(bound().table(), context, table -> plan(table.definition()));
+    });
   }
 
   private void plan(TableDefinition table) {
@@ -114,15 +113,12 @@ final class BatchEntry {
 
   CompletionStage<Void> execute(
       DataPlane engine, CapacityReport capacity, SharedReservation memory, CallContext context) {
-    return memory.withPart(
-        part ->
-            attempt(
-                    () ->
-                        reserve(memory, part, context.deadline())
-                            .thenCompose(
-                                reserved -> run(engine, capacity, context.withMemory(part)))
-                            .thenAccept(json -> item = json))
-                .thenRun(() -> part.resize(returnedBytes())));
+    return memory.withPart(part ->
+        attempt(() ->
+                reserve(memory, part, context.deadline())
+                    .thenCompose(reserved -> run(engine, capacity, context.withMemory(part)))
+                    .thenAccept(json -> item = json))
+            .thenRun(() -> part.resize(returnedBytes())));
   }
 
   private CompletionStage<Void> reserve(
@@ -139,12 +135,11 @@ final class BatchEntry {
     }
     return memory
         .growForItems(part, 1, deadline)
-        .thenAccept(
-            items -> {
-              if (items == 0) {
-                throw part.exhaustedError();
-              }
-            });
+        .thenAccept(items -> {
+          if (items == 0) {
+            throw part.exhaustedError();
+          }
+        });
   }
 
   private int returnedBytes() {
@@ -169,15 +164,14 @@ final class BatchEntry {
       return CompletableFuture.completedFuture(null);
     }
     return Stages.call(stage)
-        .exceptionally(
-            failure -> {
-              error = translate(Stages.unchecked(failure));
-              if (error.type() == ErrorType.ACCESS_DENIED) {
-                // The guard may have denied it, after the call had started.
-                callPart.deny(error);
-              }
-              return null;
-            });
+        .exceptionally(failure -> {
+          error = translate(Stages.unchecked(failure));
+          if (error.type() == ErrorType.ACCESS_DENIED) {
+            // The guard may have denied it, after the call had started.
+            callPart.deny(error);
+          }
+          return null;
+        });
   }
 
   private ServiceException translate(RuntimeException e) {

@@ -84,14 +84,13 @@ public record BatchExecuteStatementOperation(
         entries.stream().anyMatch(BatchEntry::isRead)
             ? engine.reader().readConcurrently(entries, execute)
             : fanOut.map(entries, execute);
-    return executed.thenApply(
-        done -> {
-          JsonWriter out = new JsonWriter().object().name("Responses").array();
-          entries.forEach(entry -> entry.writeTo(out));
-          context.memory().resize(out.length());
-          capacity.orderBy(byTable(entries).keySet());
-          capacity.writeArray(out.endArray());
-          return out.endObject().toBytes();
-        });
+    return executed.thenApply(done -> {
+      JsonWriter out = new JsonWriter().object().name("Responses").array();
+      entries.forEach(entry -> entry.writeTo(out));
+      context.memory().resize(out.length());
+      capacity.orderBy(byTable(entries).keySet());
+      capacity.writeArray(out.endArray());
+      return out.endObject().toBytes();
+    });
   }
 }

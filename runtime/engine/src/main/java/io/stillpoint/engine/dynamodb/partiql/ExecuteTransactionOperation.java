@@ -79,11 +79,10 @@ public record ExecuteTransactionOperation(
   private static CompletionStage<Bytes> cancelIfDenied(
       List<CallPart> parts, Supplier<CompletionStage<Bytes>> transaction) {
     return Stages.recover(
-        Stages.call(
-            () -> {
-              parts.forEach(CallPart::requireAllowed);
-              return transaction.get();
-            }),
+        Stages.call(() -> {
+          parts.forEach(CallPart::requireAllowed);
+          return transaction.get();
+        }),
         failure -> {
           if (!(failure instanceof AccessDeniedException denial)) {
             throw failure;
@@ -111,12 +110,11 @@ public record ExecuteTransactionOperation(
             statements,
             (statement, table) -> PointRead.require(statement, table, "ExecuteTransaction"),
             context)
-        .thenCompose(
-            reads ->
-                engine
-                    .reader()
-                    .getTransaction(reads.stream().map(PointRead::lookup).toList(), context)
-                    .thenApply(items -> response(request, reads, items)));
+        .thenCompose(reads ->
+            engine
+                .reader()
+                .getTransaction(reads.stream().map(PointRead::lookup).toList(), context)
+                .thenApply(items -> response(request, reads, items)));
   }
 
   private static Bytes response(
@@ -160,13 +158,12 @@ public record ExecuteTransactionOperation(
     return engine
         .transactions()
         .write(transaction, context)
-        .thenApply(
-            result -> {
-              capacity.addTransaction(transaction, result);
-              JsonWriter out = new JsonWriter().object().name("Responses").array().endArray();
-              capacity.writeArray(out);
-              return out.endObject().toBytes();
-            });
+        .thenApply(result -> {
+          capacity.addTransaction(transaction, result);
+          JsonWriter out = new JsonWriter().object().name("Responses").array().endArray();
+          capacity.writeArray(out);
+          return out.endObject().toBytes();
+        });
   }
 
   private <T> CompletionStage<List<T>> plan(

@@ -152,20 +152,19 @@ final class PagedSelect implements StatementPlan {
           queries.isEmpty()
               ? reader.scan(spec, null, context)
               : reader.query(spec, queries.get(next.query()), descending, context);
-      return read.thenApply(
-          page -> {
-            requireNonNull(page.items()).forEach(item -> out.raw(item.requireJson()));
-            capacity.addPage(spec, page);
-            limit -= page.scannedCount();
-            bytes += page.chargedBytes();
-            next = after(requireNonNull(next).query(), page);
-            // Each query replaces the reservation, which must still cover the items so far.
-            return next != null
-                && next.startKey() == null
-                && limit > 0
-                && bytes < MAX_PAGE_BYTES
-                && out.length() < context.memory().bytes();
-          });
+      return read.thenApply(page -> {
+        requireNonNull(page.items()).forEach(item -> out.raw(item.requireJson()));
+        capacity.addPage(spec, page);
+        limit -= page.scannedCount();
+        bytes += page.chargedBytes();
+        next = after(requireNonNull(next).query(), page);
+        // Each query replaces the reservation, which must still cover the items so far.
+        return next != null
+            && next.startKey() == null
+            && limit > 0
+            && bytes < MAX_PAGE_BYTES
+            && out.length() < context.memory().bytes();
+      });
     }
 
     Bytes response() {

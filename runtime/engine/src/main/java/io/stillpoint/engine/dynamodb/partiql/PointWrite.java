@@ -113,12 +113,11 @@ record PointWrite(TableRef table, ItemAction action, ReturnValues returning)
   CompletionStage<Bytes> execute(ItemWriter writer, CapacityReport capacity, CallContext context) {
     return writer
         .write(table, action, returning == ReturnValues.ALL_OLD || capacity.isRequested(), context)
-        .thenApply(
-            result -> {
-              capacity.addWrite(table, CapacityUnits.Access.WRITE, result);
-              StoredItem returned = result.returned(returning);
-              return returned == null ? null : returned.json();
-            });
+        .thenApply(result -> {
+          capacity.addWrite(table, CapacityUnits.Access.WRITE, result);
+          StoredItem returned = result.returned(returning);
+          return returned == null ? null : returned.json();
+        });
   }
 
   @Override

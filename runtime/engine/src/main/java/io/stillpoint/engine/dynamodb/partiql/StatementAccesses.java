@@ -44,12 +44,11 @@ final class StatementAccesses {
   /** Returns the accesses of a statement in a batch or transaction, which must name one item. */
   static List<Access> ofPart(BoundStatement statement, ApiOperation enclosing, CallPart part) {
     return withoutPlan(statement).stream()
-        .map(
-            access ->
-                access
-                    .forPart(part)
-                    .with(ItemContexts.of(ConditionKeys.ENCLOSING_OPERATION, enclosing.apiName()))
-                    .withAlternatives(table -> pointContexts(statement, table)))
+        .map(access ->
+            access
+                .forPart(part)
+                .with(ItemContexts.of(ConditionKeys.ENCLOSING_OPERATION, enclosing.apiName()))
+                .withAlternatives(table -> pointContexts(statement, table)))
         .toList();
   }
 

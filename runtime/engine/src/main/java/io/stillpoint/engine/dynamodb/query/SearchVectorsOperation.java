@@ -59,9 +59,8 @@ public record SearchVectorsOperation(DataPlane engine) implements Operation {
             engine
                 .ranges()
                 .search(spec, context)
-                .thenApply(
-                    result ->
-                        response(result, projection, request.returnConsumedCapacity(), context)));
+                .thenApply(result ->
+                    response(result, projection, request.returnConsumedCapacity(), context)));
   }
 
   private static Bytes response(

@@ -170,15 +170,14 @@ public final class Quotas {
   /** Drops unused limits, and divides the others anew among the servers. Blocks. */
   public void rebalance() {
     Map<String, Report> own = new HashMap<>();
-    limits.forEach(
-        (name, limit) -> {
-          Report report = limit.report();
-          if (report == null) {
-            limits.remove(name);
-          } else {
-            own.put(name, report);
-          }
-        });
+    limits.forEach((name, limit) -> {
+      Report report = limit.report();
+      if (report == null) {
+        limits.remove(name);
+      } else {
+        own.put(name, report);
+      }
+    });
     try {
       if (!settings.current().quotas().limitsRates()) {
         limits.clear();

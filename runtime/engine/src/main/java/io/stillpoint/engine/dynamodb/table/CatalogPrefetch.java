@@ -61,12 +61,11 @@ final class CatalogPrefetch {
                 Optional.ofNullable(tables.get(new Location(instance, row.table())))
                     .map(stored -> definitions.decode(instance, stored)))
         .filter(LocatedTable::serves)
-        .map(
-            copy ->
-                new TableInfo(
-                    copy.definition(),
-                    copy.definition().status(),
-                    copy.stored().revision(),
-                    copy.instance()));
+        .map(copy ->
+            new TableInfo(
+                copy.definition(),
+                copy.definition().status(),
+                copy.stored().revision(),
+                copy.instance()));
   }
 }

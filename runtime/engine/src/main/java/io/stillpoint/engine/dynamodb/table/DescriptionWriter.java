@@ -110,12 +110,11 @@ final class DescriptionWriter {
     define(table.definition().key().attributes(), types);
     table.definition().indexes().forEach(index -> define(index.attributes(), types));
     out.name("AttributeDefinitions").array();
-    types.forEach(
-        (name, type) ->
-            out.object()
-                .member("AttributeName", name)
-                .member("AttributeType", type.name())
-                .endObject());
+    types.forEach((name, type) ->
+        out.object()
+            .member("AttributeName", name)
+            .member("AttributeType", type.name())
+            .endObject());
     out.endArray();
   }
 

@@ -28,12 +28,10 @@ final class HistoryRules {
     Map<Integer, Capacity> capacity = new HashMap<>();
     Map<Integer, Units> before = provisioned(old);
     provisioned(updated)
-        .forEach(
-            (space, units) ->
-                capacity.put(
-                    space,
-                    change(
-                        history.capacityOf(space), before.getOrDefault(space, units), units, now)));
+        .forEach((space, units) ->
+            capacity.put(
+                space,
+                change(history.capacityOf(space), before.getOrDefault(space, units), units, now)));
     capacity.values().removeIf(Capacity.NONE::equals);
     long payPerRequest = history.payPerRequest();
     if (isPayPerRequest(old) != isPayPerRequest(updated)) {

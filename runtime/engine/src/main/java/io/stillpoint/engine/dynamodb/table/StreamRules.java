@@ -49,15 +49,13 @@ final class StreamRules {
   static void describe(JsonWriter out, TableDefinition table, String tableArn) {
     ChangeLogSettings.of(table)
         .latestStream()
-        .ifPresent(
-            stream -> {
-              if (stream.isEnabled()) {
-                out.name("StreamSpecification").object().member("StreamEnabled", true);
-                out.member("StreamViewType", stream.viewType().name()).endObject();
-              }
-              out.member("LatestStreamLabel", stream.label());
-              out.member(
-                  "LatestStreamArn", new StreamRef(TableRef.of(tableArn), stream.label()).arn());
-            });
+        .ifPresent(stream -> {
+          if (stream.isEnabled()) {
+            out.name("StreamSpecification").object().member("StreamEnabled", true);
+            out.member("StreamViewType", stream.viewType().name()).endObject();
+          }
+          out.member("LatestStreamLabel", stream.label());
+          out.member("LatestStreamArn", new StreamRef(TableRef.of(tableArn), stream.label()).arn());
+        });
   }
 }

@@ -295,13 +295,12 @@ public final class TableAdmin implements Tables {
       }
       try (Lease<StorageEngine> lease = backends.lease(instance.name())) {
         lease.service().diagnostics().orphans(Deadline.after(TIMEOUT)).stream()
-            .map(
-                orphan ->
-                    new OrphanSummary(
-                        instance.name(),
-                        orphan.name(),
-                        OptionalLong.of(orphan.bytes()),
-                        Optional.empty()))
+            .map(orphan ->
+                new OrphanSummary(
+                    instance.name(),
+                    orphan.name(),
+                    OptionalLong.of(orphan.bytes()),
+                    Optional.empty()))
             .forEach(rows::add);
 
       } catch (ServiceException | StorageException e) {

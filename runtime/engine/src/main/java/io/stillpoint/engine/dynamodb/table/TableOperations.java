@@ -157,9 +157,8 @@ public final class TableOperations implements TableApi {
   public TableDefinition applyToNew(TableDefinition table, TableChange change) {
     TableDefinition next = lifecycle.plan(new TableInfo(table, TableStatus.ACTIVE, 0, ""), change);
     return next.setting(TimeToLive.SETTING)
-        .map(
-            ttl ->
-                next.with(TimeToLive.SETTING, new TimeToLive(ttl.attribute(), ttl.space(), false)))
+        .map(ttl ->
+            next.with(TimeToLive.SETTING, new TimeToLive(ttl.attribute(), ttl.space(), false)))
         .orElse(next);
   }
 
@@ -240,19 +239,18 @@ public final class TableOperations implements TableApi {
     }
     placementRules
         .placementProblem(instance, deadline)
-        .ifPresent(
-            problem -> {
-              throw ServiceException.validation(
-                  "Table '"
-                      + table
-                      + "' is placed on the backend instance '"
-                      + instance
-                      + "'. "
-                      + problem
-                      + " "
-                      + remedy
-                      + ".");
-            });
+        .ifPresent(problem -> {
+          throw ServiceException.validation(
+              "Table '"
+                  + table
+                  + "' is placed on the backend instance '"
+                  + instance
+                  + "'. "
+                  + problem
+                  + " "
+                  + remedy
+                  + ".");
+        });
   }
 
   /** Describes a table in any status. The sizes may be cached. */

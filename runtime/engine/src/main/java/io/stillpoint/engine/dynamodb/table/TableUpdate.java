@@ -290,9 +290,8 @@ final class TableUpdate {
       return;
     }
     if (isPayPerRequest()) {
-      indexes.replaceAll(
-          index ->
-              index.with(ThroughputRules.merge(index.throughput(), Throughput.NONE, billingMode)));
+      indexes.replaceAll(index ->
+          index.with(ThroughputRules.merge(index.throughput(), Throughput.NONE, billingMode)));
       return;
     }
 

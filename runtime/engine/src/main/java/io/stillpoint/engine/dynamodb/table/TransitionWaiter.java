@@ -30,9 +30,8 @@ record TransitionWaiter(TableFinder finder) {
 
   /** Backs off, so that many waiting requests do not starve the work that they wait for. */
   private static final Retry POLL =
-      Retry.when(
-              (failure, attempts) ->
-                  failure instanceof StorageException || failure instanceof ServiceException)
+      Retry.when((failure, attempts) ->
+              failure instanceof StorageException || failure instanceof ServiceException)
           .withBackoff(new Backoff(Duration.ofMillis(2), Duration.ofMillis(100)));
 
   /**

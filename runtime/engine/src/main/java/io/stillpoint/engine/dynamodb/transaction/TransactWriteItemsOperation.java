@@ -107,12 +107,11 @@ public record TransactWriteItemsOperation(DataPlane engine) implements Operation
     capacity.writeArray(out);
     return metrics
         .measure(context)
-        .thenApply(
-            measured -> {
-              if (!metrics.isEmpty()) {
-                metrics.writeByTable(out);
-              }
-              return out.endObject().toBytes();
-            });
+        .thenApply(measured -> {
+          if (!metrics.isEmpty()) {
+            metrics.writeByTable(out);
+          }
+          return out.endObject().toBytes();
+        });
   }
 }

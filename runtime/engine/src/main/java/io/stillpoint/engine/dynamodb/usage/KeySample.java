@@ -42,11 +42,10 @@ final class KeySample {
         .mapToObj(keys::get)
         .filter(Objects::nonNull)
         .collect(Collectors.groupingBy(key -> key, Collectors.counting()))
-        .forEach(
-            (key, count) -> {
-              if (weight == 1 || count >= MIN_OCCURRENCES) {
-                totals.merge(key, count * weight, Double::sum);
-              }
-            });
+        .forEach((key, count) -> {
+          if (weight == 1 || count >= MIN_OCCURRENCES) {
+            totals.merge(key, count * weight, Double::sum);
+          }
+        });
   }
 }

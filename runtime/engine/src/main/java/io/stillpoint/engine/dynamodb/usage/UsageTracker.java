@@ -149,11 +149,10 @@ public final class UsageTracker implements Usage {
     current.keys().addEstimatesTo(accesses);
     double seconds = windowSeconds();
     List<HotKey> keys = new ArrayList<>();
-    accesses.forEach(
-        (key, count) ->
-            keys.add(
-                new HotKey(
-                    key.account(), key.table(), key.index(), text(key.values()), count / seconds)));
+    accesses.forEach((key, count) ->
+        keys.add(
+            new HotKey(
+                key.account(), key.table(), key.index(), text(key.values()), count / seconds)));
     keys.sort(Comparator.comparingDouble(HotKey::accessesPerSecond).reversed());
     return keys;
   }

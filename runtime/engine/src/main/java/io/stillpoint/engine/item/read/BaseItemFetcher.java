@@ -35,15 +35,13 @@ record BaseItemFetcher(
   CompletionStage<List<Entry>> fetch(List<Entry> entries, Deadline deadline) {
     Deadline halfway = new Deadline(deadline.nanoTime() - deadline.remainingNanos() / 2);
     List<Entry> items = new ArrayList<>();
-    return Stages.loop(
-            () ->
-                fetchNext(entries.subList(items.size(), entries.size()), items, deadline)
-                    .thenApply(
-                        added ->
-                            added
-                                && items.size() < entries.size()
-                                && ReadOffloader.storedBytes(items) < bounds.remainingBytes()
-                                && !halfway.hasPassed()))
+    return Stages.loop(() ->
+            fetchNext(entries.subList(items.size(), entries.size()), items, deadline)
+                .thenApply(added ->
+                    added
+                        && items.size() < entries.size()
+                        && ReadOffloader.storedBytes(items) < bounds.remainingBytes()
+                        && !halfway.hasPassed()))
         .thenApply(done -> items);
   }
 

@@ -84,13 +84,12 @@ public final class CollectionSizes {
             TableRef.of(table.name()),
             context.withDeadline(limit),
             (handle, storage) -> sum(handle, partition, storage, limit))
-        .handle(
-            (sum, failure) -> {
-              // The write has already committed, so keep the previous estimate instead of failing.
-              OptionalLong latest = failure == null ? OptionalLong.of(sum) : bytes;
-              estimates.put(collection, new Estimate(latest, now));
-              return latest;
-            });
+        .handle((sum, failure) -> {
+          // The write has already committed, so keep the previous estimate instead of failing.
+          OptionalLong latest = failure == null ? OptionalLong.of(sum) : bytes;
+          estimates.put(collection, new Estimate(latest, now));
+          return latest;
+        });
   }
 
   private static CompletionStage<Long> sum(
@@ -115,25 +114,21 @@ public final class CollectionSizes {
       LongAdder bytes,
       Deadline deadline) {
     AtomicReference<SortRange> remaining = new AtomicReference<>(SortRange.ALL);
-    return Stages.loop(
-        () -> {
-          KeyRange range =
-              new KeyRange.OfPartition(partition, requireNonNull(remaining.get()), false);
-          RangeRequest request =
-              new RangeRequest(
-                  table.at(), space, range, PAGE_ENTRIES, PAGE_BYTES, Fetch.HEADERS, false);
-          return storage
-              .range(request, deadline)
-              .thenApply(
-                  page -> {
-                    List<Entry> entries = page.entries();
-                    entries.forEach(entry -> bytes.add(EntryHeader.read(entry.value()).size()));
-                    if (page.more()) {
-                      remaining.set(
-                          SortRange.ALL.after(entries.get(entries.size() - 1).key().sort()));
-                    }
-                    return page.more();
-                  });
-        });
+    return Stages.loop(() -> {
+      KeyRange range = new KeyRange.OfPartition(partition, requireNonNull(remaining.get()), false);
+      RangeRequest request =
+          new RangeRequest(
+              table.at(), space, range, PAGE_ENTRIES, PAGE_BYTES, Fetch.HEADERS, false);
+      return storage
+          .range(request, deadline)
+          .thenApply(page -> {
+            List<Entry> entries = page.entries();
+            entries.forEach(entry -> bytes.add(EntryHeader.read(entry.value()).size()));
+            if (page.more()) {
+              remaining.set(SortRange.ALL.after(entries.get(entries.size() - 1).key().sort()));
+            }
+            return page.more();
+          });
+    });
   }
 }

@@ -91,13 +91,11 @@ public final class ItemReader {
           return storage
               .readEach(List.of(table.at()), keys, lookup.consistent(), context.deadline())
               .thenApply(entries -> coveredPrefix(entries, memory, earlierBytes))
-              .thenApply(
-                  entries -> {
-                    entries.forEach(
-                        entry ->
-                            meter.chargeItem(table, sizeOf(entry), lookup.consistent(), false));
-                    return entries;
-                  });
+              .thenApply(entries -> {
+                entries.forEach(
+                    entry -> meter.chargeItem(table, sizeOf(entry), lookup.consistent(), false));
+                return entries;
+              });
         };
     return access
         .withTable(lookup.table(), context, read)
@@ -187,10 +185,9 @@ public final class ItemReader {
     CompletionStage<List<ReadItem>> readTable(KeyLookup lookup) {
       List<ReadItem> items = new ArrayList<>();
       return memory
-          .withPart(
-              part ->
-                  Stages.recover(
-                      Stages.loop(() -> readNext(lookup, items, part)), this::skipIfRetryable))
+          .withPart(part ->
+              Stages.recover(
+                  Stages.loop(() -> readNext(lookup, items, part)), this::skipIfRetryable))
           .thenApply(done -> items);
     }
 
@@ -203,12 +200,11 @@ public final class ItemReader {
       }
       return memory
           .growForItems(part, wanted, context.deadline())
-          .thenCompose(
-              count ->
-                  count == 0
-                      ? Stages.completed(false)
-                      : limiter.withKeys(
-                          count, allowed -> read(lookup.slice(items.size(), allowed), items, part)))
+          .thenCompose(count ->
+              count == 0
+                  ? Stages.completed(false)
+                  : limiter.withKeys(
+                      count, allowed -> read(lookup.slice(items.size(), allowed), items, part)))
           .whenComplete((again, thrown) -> part.resize(jsonBytes(items)));
     }
 
@@ -280,28 +276,26 @@ public final class ItemReader {
           tables.values().forEach(table -> admit(table, lookups));
           List<TableRevision> revisions = tables.values().stream().map(TableHandle::at).toList();
           return readAtomically(revisions, keys, storage, memory, context.deadline())
-              .thenApply(
-                  entries -> {
-                    for (int i = 0; i < entries.size(); i++) {
-                      meter.chargeItem(
-                          requireNonNull(tables.get(refs.get(i).name())),
-                          sizeOf(entries.get(i)),
-                          true,
-                          true);
-                    }
-                    return entries;
-                  });
+              .thenApply(entries -> {
+                for (int i = 0; i < entries.size(); i++) {
+                  meter.chargeItem(
+                      requireNonNull(tables.get(refs.get(i).name())),
+                      sizeOf(entries.get(i)),
+                      true,
+                      true);
+                }
+                return entries;
+              });
         };
     return access
         .withTables(refs, context, read)
-        .thenCompose(
-            entries -> {
-              addItemSizes(0, entries);
-              long storedBytes = requireWithinBudget(ReadOffloader.storedBytes(entries), memory);
-              memory.cover(storedBytes);
-              memory.resize(storedBytes);
-              return evaluate(entries, lookups::get, context);
-            });
+        .thenCompose(entries -> {
+          addItemSizes(0, entries);
+          long storedBytes = requireWithinBudget(ReadOffloader.storedBytes(entries), memory);
+          memory.cover(storedBytes);
+          memory.resize(storedBytes);
+          return evaluate(entries, lookups::get, context);
+        });
   }
 
   /** Reads all keys in one call. Measures them first, unless there is room for the worst case. */

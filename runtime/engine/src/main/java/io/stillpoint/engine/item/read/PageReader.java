@@ -86,16 +86,15 @@ final class PageReader {
             : CompletableFuture.completedFuture(null);
     return reserved
         .thenCompose(held -> segment == null ? fill(deadline) : fillSegment(segment))
-        .thenCompose(
-            filled -> {
-              if (!mayHaveEndedEarly()) {
-                return Stages.completed(toPage(range, segment));
-              }
-              PageReader again =
-                  new PageReader(source, spec, storage, offloader, evaluator, limiter, deadline);
-              again.readsValues = true;
-              return again.read(range, memory);
-            });
+        .thenCompose(filled -> {
+          if (!mayHaveEndedEarly()) {
+            return Stages.completed(toPage(range, segment));
+          }
+          PageReader again =
+              new PageReader(source, spec, storage, offloader, evaluator, limiter, deadline);
+          again.readsValues = true;
+          return again.read(range, memory);
+        });
   }
 
   /**
@@ -127,14 +126,13 @@ final class PageReader {
   /** Adds the remaining entries until the page is full. Backend calls end at the given limit. */
   private CompletionStage<Void> fill(Deadline backendLimit) {
     Deadline halfway = halfway(backendLimit);
-    return Stages.loop(
-        () -> {
-          // A short page lets the client progress through a range of mostly deleted entries.
-          if (remaining == null || bounds.isFull() || (last != null && halfway.hasPassed())) {
-            return Stages.completed(false);
-          }
-          return readNext(bounds.remainingEntries(), null, backendLimit);
-        });
+    return Stages.loop(() -> {
+      // A short page lets the client progress through a range of mostly deleted entries.
+      if (remaining == null || bounds.isFull() || (last != null && halfway.hasPassed())) {
+        return Stages.completed(false);
+      }
+      return readNext(bounds.remainingEntries(), null, backendLimit);
+    });
   }
 
   /**
@@ -161,10 +159,9 @@ final class PageReader {
   /** Reads all segments and keeps one, until the page is full or {@code stop} has passed. */
   private CompletionStage<Void> filterSegment(KeyRange.Segment segment, Deadline stop) {
     remaining = new KeyRange.OfSpace(((KeyRange.OfSpace) requireNonNull(remaining)).from(), null);
-    return Stages.loop(
-        () ->
-            readNext(UNFILTERED_ENTRIES_PER_READ, segment, deadline)
-                .thenApply(more -> more && !stop.hasPassed()));
+    return Stages.loop(() ->
+        readNext(UNFILTERED_ENTRIES_PER_READ, segment, deadline)
+            .thenApply(more -> more && !stop.hasPassed()));
   }
 
   /**
@@ -176,37 +173,33 @@ final class PageReader {
       int limit, KeyRange.@Nullable Segment only, Deadline backendLimit) {
     return storage
         .range(request(requireNonNull(remaining), limit), backendLimit)
-        .thenCompose(
-            page -> {
-              List<Entry> kept =
-                  only == null
-                      ? page.entries()
-                      : page.entries().stream()
-                          .filter(entry -> only.contains(entry.key()))
-                          .toList();
-              if (!bounds.tryCover(ReadOffloader.storedBytes(kept))) {
-                return Stages.completed(false);
-              }
-              return selection.fetchesItems() && !kept.isEmpty()
-                  ? fetchAndAdvance(page, kept, backendLimit)
-                  : evaluate(
-                      kept,
-                      () -> {
-                        addEntries(kept);
-                        return advance(page);
-                      });
-            });
+        .thenCompose(page -> {
+          List<Entry> kept =
+              only == null
+                  ? page.entries()
+                  : page.entries().stream().filter(entry -> only.contains(entry.key())).toList();
+          if (!bounds.tryCover(ReadOffloader.storedBytes(kept))) {
+            return Stages.completed(false);
+          }
+          return selection.fetchesItems() && !kept.isEmpty()
+              ? fetchAndAdvance(page, kept, backendLimit)
+              : evaluate(
+                  kept,
+                  () -> {
+                    addEntries(kept);
+                    return advance(page);
+                  });
+        });
   }
 
   private CompletionStage<Boolean> fetchAndAdvance(
       Page page, List<Entry> kept, Deadline backendLimit) {
     return new BaseItemFetcher(source, spec.consistent(), storage, limiter, bounds)
         .fetch(kept, backendLimit)
-        .thenCompose(
-            fetched ->
-                fetched.isEmpty()
-                    ? Stages.completed(false)
-                    : evaluate(fetched, () -> addFetched(page, kept, fetched)));
+        .thenCompose(fetched ->
+            fetched.isEmpty()
+                ? Stages.completed(false)
+                : evaluate(fetched, () -> addFetched(page, kept, fetched)));
   }
 
   private CompletionStage<Boolean> evaluate(List<Entry> entries, Supplier<Boolean> step) {

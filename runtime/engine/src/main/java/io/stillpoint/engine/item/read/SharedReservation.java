@@ -44,12 +44,11 @@ public final class SharedReservation {
     }
     return offloader
         .growForItems(part, max, deadline)
-        .thenApply(
-            items -> {
-              if (items == 0) {
-                exhausted = true;
-              }
-              return items;
-            });
+        .thenApply(items -> {
+          if (items == 0) {
+            exhausted = true;
+          }
+          return items;
+        });
   }
 }

@@ -141,12 +141,11 @@ final class VectorSearch {
   private CompletionStage<Void> reservePages() {
     return offloader
         .reservePage(memory, deadline)
-        .thenRun(
-            () -> {
-              // Two pages of a query's size are in memory at once. The rest is for the results.
-              memory.growUpTo(memory.bytes() * 3 / 2);
-              pageBytes = memory.bytes() * 2 / 5;
-            });
+        .thenRun(() -> {
+          // Two pages of a query's size are in memory at once. The rest is for the results.
+          memory.growUpTo(memory.bytes() * 3 / 2);
+          pageBytes = memory.bytes() * 2 / 5;
+        });
   }
 
   /** Reads a page while the previous one is scored, and yields whether to read another. */

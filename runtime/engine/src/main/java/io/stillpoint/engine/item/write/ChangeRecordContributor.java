@@ -61,9 +61,8 @@ final class ChangeRecordContributor implements WriteContributor {
       }
     }
     boolean namesTables = plan.format().includes(DataFormat.BATCH_TABLES);
-    changedByTable.forEach(
-        (table, changed) ->
-            addRecords(plan, changed, namesTables ? otherArchived(table, changedByTable) : null));
+    changedByTable.forEach((table, changed) ->
+        addRecords(plan, changed, namesTables ? otherArchived(table, changedByTable) : null));
   }
 
   /** Returns the other tables whose archives get records of the batch. */

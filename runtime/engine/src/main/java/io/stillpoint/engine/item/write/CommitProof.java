@@ -33,13 +33,12 @@ final class CommitProof {
   static CompletionStage<Void> require(
       StorageEngine storage, Batch batch, CommitOutcome.Unknown unknown) {
     return Stages.call(() -> find(storage, batch))
-        .handle(
-            (proved, failure) -> {
-              if (failure != null || !proved) {
-                throw new OutcomeUnknownException(unknown.reason(), Stages.unwrap(failure));
-              }
-              return null;
-            });
+        .handle((proved, failure) -> {
+          if (failure != null || !proved) {
+            throw new OutcomeUnknownException(unknown.reason(), Stages.unwrap(failure));
+          }
+          return null;
+        });
   }
 
   private static CompletionStage<Boolean> find(StorageEngine storage, Batch batch) {
@@ -55,23 +54,21 @@ final class CommitProof {
     Deadline deadline = Deadline.after(TIMEOUT);
     return storage
         .readEach(batch.tables(), puts, true, deadline)
-        .thenCompose(
-            entries -> {
-              CompletionStage<Boolean> proof = Stages.completed(false);
-              for (int i = 0; i < puts.size(); i++) {
-                ReadKey key = puts.get(i);
-                Entry entry = entries.get(i);
-                if (entry != null && entry.writeId().equals(batch.writeId())) {
-                  proof =
-                      proof.thenCompose(
-                          proved ->
-                              proved
-                                  ? Stages.completed(true)
-                                  : isDurable(storage, batch.tables(), key, entry, deadline));
-                }
-              }
-              return proof;
-            });
+        .thenCompose(entries -> {
+          CompletionStage<Boolean> proof = Stages.completed(false);
+          for (int i = 0; i < puts.size(); i++) {
+            ReadKey key = puts.get(i);
+            Entry entry = entries.get(i);
+            if (entry != null && entry.writeId().equals(batch.writeId())) {
+              proof =
+                  proof.thenCompose(proved ->
+                      proved
+                          ? Stages.completed(true)
+                          : isDurable(storage, batch.tables(), key, entry, deadline));
+            }
+          }
+          return proof;
+        });
   }
 
   /**
@@ -90,12 +87,11 @@ final class CommitProof {
     Change check = Change.check(key.table(), key.space(), key.key(), Expectation.unchanged(entry));
     return storage
         .commit(new Batch(WriteId.fresh(), tables, List.of(check)), deadline)
-        .thenApply(
-            outcome -> {
-              if (outcome instanceof CommitOutcome.Stale stale) {
-                throw Commits.failure(stale);
-              }
-              return outcome instanceof CommitOutcome.Applied;
-            });
+        .thenApply(outcome -> {
+          if (outcome instanceof CommitOutcome.Stale stale) {
+            throw Commits.failure(stale);
+          }
+          return outcome instanceof CommitOutcome.Applied;
+        });
   }
 }

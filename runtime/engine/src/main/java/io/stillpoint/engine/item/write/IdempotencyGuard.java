@@ -71,12 +71,11 @@ final class IdempotencyGuard {
         tables.stream().map(table -> new ReadKey(table.id(), Spaces.TOKENS, key)).toList();
     return storage
         .readEach(revisions(), keys, true, deadline)
-        .thenAccept(
-            entries -> {
-              for (int i = 0; i < entries.size(); i++) {
-                observe(tables.get(i).id(), entries.get(i));
-              }
-            });
+        .thenAccept(entries -> {
+          for (int i = 0; i < entries.size(); i++) {
+            observe(tables.get(i).id(), entries.get(i));
+          }
+        });
   }
 
   private List<TableRevision> revisions() {
@@ -93,13 +92,12 @@ final class IdempotencyGuard {
   CompletionStage<Void> requireDurable(StorageEngine storage, Deadline deadline) {
     return CommitProof.isDurable(
             storage, revisions(), requireNonNull(foundAt), requireNonNull(found), deadline)
-        .thenAccept(
-            durable -> {
-              if (!durable) {
-                throw new OutcomeUnknownException(
-                    "Cannot confirm that the earlier request with this token is durable");
-              }
-            });
+        .thenAccept(durable -> {
+          if (!durable) {
+            throw new OutcomeUnknownException(
+                "Cannot confirm that the earlier request with this token is durable");
+          }
+        });
   }
 
   /** Returns the result of a request that has been found to be applied already. */

@@ -143,14 +143,13 @@ public final class ItemWriter {
               (table, storage) ->
                   commit(storage, validate(table, actions, wantsOld), keysPerRead, context));
       return Stages.recover(
-          committed.thenAccept(
-              applied -> {
-                for (WriteResult write : applied) {
-                  onApplied.accept(result.table(), write);
-                  result.applied().add(write.withoutOldImage());
-                }
-                result.unprocessed().addAll(actions.subList(applied.size(), actions.size()));
-              }),
+          committed.thenAccept(applied -> {
+            for (WriteResult write : applied) {
+              onApplied.accept(result.table(), write);
+              result.applied().add(write.withoutOldImage());
+            }
+            result.unprocessed().addAll(actions.subList(applied.size(), actions.size()));
+          }),
           failure -> {
             if (actions.size() > 1
                 && (failure instanceof LimitExceededException

@@ -82,25 +82,24 @@ record MeteredCommitter(WriteCommitter committer, WriteMeter meter) {
       CallContext context) {
     return committer
         .write(storage, writes, token, keysPerRead, context)
-        .whenComplete(
-            (results, thrown) -> {
-              Throwable failure = Stages.unwrap(thrown);
-              boolean chargeable =
-                  failure == null
-                      || failure instanceof ActionsFailedException
-                      || failure instanceof OutcomeUnknownException;
-              for (int i = 0; i < writes.size(); i++) {
-                ItemWrite write = writes.get(i);
-                if (chargeable) {
-                  meter.charge(
-                      write.table(),
-                      write.action(),
-                      transactional,
-                      failure == null ? results.get(i) : null);
-                } else {
-                  meter.refund(write.table(), write.action(), transactional);
-                }
-              }
-            });
+        .whenComplete((results, thrown) -> {
+          Throwable failure = Stages.unwrap(thrown);
+          boolean chargeable =
+              failure == null
+                  || failure instanceof ActionsFailedException
+                  || failure instanceof OutcomeUnknownException;
+          for (int i = 0; i < writes.size(); i++) {
+            ItemWrite write = writes.get(i);
+            if (chargeable) {
+              meter.charge(
+                  write.table(),
+                  write.action(),
+                  transactional,
+                  failure == null ? results.get(i) : null);
+            } else {
+              meter.refund(write.table(), write.action(), transactional);
+            }
+          }
+        });
   }
 }

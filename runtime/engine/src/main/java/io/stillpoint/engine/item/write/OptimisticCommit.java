@@ -115,14 +115,13 @@ final class OptimisticCommit {
     List<ItemWrite> reading = new ArrayList<>(firstWrites);
     reading.removeIf(ItemWrite::isBlind);
     return readWithinBudget(reading)
-        .thenCompose(
-            found -> {
-              Iterator<Entry> entries = found.iterator();
-              stored.clear();
-              firstWrites.forEach(item -> stored.add(item.isBlind() ? null : entries.next()));
-              storedIsUnverified = queues.close(combined);
-              return attemptOnSuitableThread();
-            });
+        .thenCompose(found -> {
+          Iterator<Entry> entries = found.iterator();
+          stored.clear();
+          firstWrites.forEach(item -> stored.add(item.isBlind() ? null : entries.next()));
+          storedIsUnverified = queues.close(combined);
+          return attemptOnSuitableThread();
+        });
   }
 
   /** Returns the failure to report. If time ran out during a retry, the conflicts are the cause. */
@@ -144,18 +143,16 @@ final class OptimisticCommit {
               List<ItemWrite> part =
                   writes.subList(found.size(), Math.min(writes.size(), found.size() + limit));
               return read(storage, part, combined.deadline())
-                  .thenApply(
-                      entries -> {
-                        found.addAll(entries);
-                        reserve(found);
-                        return found.size() < writes.size();
-                      });
+                  .thenApply(entries -> {
+                    found.addAll(entries);
+                    reserve(found);
+                    return found.size() < writes.size();
+                  });
             })
-        .thenCompose(
-            done ->
-                needsAtomicRead(writes)
-                    ? read(storage, writes, combined.deadline())
-                    : Stages.completed(found));
+        .thenCompose(done ->
+            needsAtomicRead(writes)
+                ? read(storage, writes, combined.deadline())
+                : Stages.completed(found));
   }
 
   /** Reserves the heap for evaluating writes to stored items, of which some may be null. */
@@ -221,11 +218,10 @@ final class OptimisticCommit {
 
     return evaluator
         .run(combined.account(), combined.deadline(), bytesToEvaluate(), weight, this::plan)
-        .thenCompose(
-            plan ->
-                needsLock()
-                    ? Stages.offload(workers, () -> attempt(plan)).thenCompose(stage -> stage)
-                    : attempt(plan));
+        .thenCompose(plan ->
+            needsLock()
+                ? Stages.offload(workers, () -> attempt(plan)).thenCompose(stage -> stage)
+                : attempt(plan));
   }
 
   private boolean needsLock() {
@@ -349,19 +345,18 @@ final class OptimisticCommit {
     Set<Integer> changed = new HashSet<>();
     mismatch
         .failed()
-        .forEach(
-            (position, current) -> {
-              Change change = plan.change(position);
-              if (position < stored.size()) {
-                stored.set(position, current.entry());
-                changed.add(position);
-              } else if (change.space() == Spaces.STREAM) {
-                deletionNotes.put(WritePlan.address(change), current.entry());
-              } else {
-                // Tokens are the only other derived changes that carry an expectation.
-                requireNonNull(plan.token()).observe(change.table(), current.entry());
-              }
-            });
+        .forEach((position, current) -> {
+          Change change = plan.change(position);
+          if (position < stored.size()) {
+            stored.set(position, current.entry());
+            changed.add(position);
+          } else if (change.space() == Spaces.STREAM) {
+            deletionNotes.put(WritePlan.address(change), current.entry());
+          } else {
+            // Tokens are the only other derived changes that carry an expectation.
+            requireNonNull(plan.token()).observe(change.table(), current.entry());
+          }
+        });
     return changed;
   }
 }

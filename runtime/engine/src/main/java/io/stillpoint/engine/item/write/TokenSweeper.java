@@ -156,10 +156,8 @@ public final class TokenSweeper {
     List<Change> deletes =
         entries.stream()
             .filter(entry -> TokenEntry.decode(entry).isExpired(now))
-            .map(
-                entry ->
-                    Change.delete(
-                        table.id(), Spaces.TOKENS, entry.key(), Expectation.unchanged(entry)))
+            .map(entry ->
+                Change.delete(table.id(), Spaces.TOKENS, entry.key(), Expectation.unchanged(entry)))
             .toList();
     boolean applied = commit(storage, table, deletes, deadline);
     if (!applied || deletes.size() < entries.size()) {

@@ -122,22 +122,21 @@ public final class WriteCommitter {
     OptimisticCommit commit =
         new OptimisticCommit(combined, queues, workers, evaluator, memory, format.get());
     Stages.call(commit::run)
-        .whenComplete(
-            (plan, failure) -> {
-              memory.close();
-              combined.members().forEach(PendingWrite::endPhase);
-              if (failure == null) {
-                next.run();
-                combined.complete(plan);
-              } else if (combined.hasSeveralMembers()
-                  && Stages.unwrap(failure) instanceof LimitExceededException) {
-                List<CombinedWrite> halves = combined.halves();
-                commit(halves.get(0), () -> commit(halves.get(1), next));
-              } else {
-                next.run();
-                combined.fail(commit.explain(failure));
-              }
-            });
+        .whenComplete((plan, failure) -> {
+          memory.close();
+          combined.members().forEach(PendingWrite::endPhase);
+          if (failure == null) {
+            next.run();
+            combined.complete(plan);
+          } else if (combined.hasSeveralMembers()
+              && Stages.unwrap(failure) instanceof LimitExceededException) {
+            List<CombinedWrite> halves = combined.halves();
+            commit(halves.get(0), () -> commit(halves.get(1), next));
+          } else {
+            next.run();
+            combined.fail(commit.explain(failure));
+          }
+        });
   }
 
   /**

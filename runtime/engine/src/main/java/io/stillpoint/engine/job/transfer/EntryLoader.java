@@ -77,13 +77,12 @@ public final class EntryLoader {
     }
     puts.add(new LoadedItem(entry, owned));
     bytes += entry.value().length();
-    owned.forEach(
-        (into, each) -> {
-          bytes += each.value().length();
-          if (overwrites) {
-            derived.add(new ReadKey(table.id(), into, each.key()));
-          }
-        });
+    owned.forEach((into, each) -> {
+      bytes += each.value().length();
+      if (overwrites) {
+        derived.add(new ReadKey(table.id(), into, each.key()));
+      }
+    });
   }
 
   /**

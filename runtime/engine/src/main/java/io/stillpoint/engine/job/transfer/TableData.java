@@ -232,11 +232,9 @@ public record TableData(BackendDirectory backends, JobBudget budget, LocatedTabl
               .map(key -> new ReadKey(copy.stored().id(), space, key))
               .toList();
       List<Entry> entries =
-          call(
-              storage ->
-                  Stages.await(
-                      storage.readEach(
-                          List.of(copy.stored().at()), batch, true, defaultDeadline())));
+          call(storage ->
+              Stages.await(
+                  storage.readEach(List.of(copy.stored().at()), batch, true, defaultDeadline())));
       long bytes = 0;
       for (Entry entry : entries) {
         bytes += entry == null ? 0 : entry.value().length();

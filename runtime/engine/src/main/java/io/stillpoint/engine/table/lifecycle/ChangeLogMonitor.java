@@ -27,25 +27,23 @@ public final class ChangeLogMonitor implements MetricSource, HealthCheck {
   public List<Metric> metrics() {
     List<Metric> metrics = new ArrayList<>();
     logs.lags()
-        .forEach(
-            (table, lag) ->
-                metrics.add(
-                    Metric.ofTable(
-                        "stream_lag_seconds",
-                        "Age of the oldest write that may not be in the stream yet",
-                        table.account(),
-                        table.name(),
-                        Math.max(0, lag.toMillis()) / 1e3)));
+        .forEach((table, lag) ->
+            metrics.add(
+                Metric.ofTable(
+                    "stream_lag_seconds",
+                    "Age of the oldest write that may not be in the stream yet",
+                    table.account(),
+                    table.name(),
+                    Math.max(0, lag.toMillis()) / 1e3)));
     logs.trimLags()
-        .forEach(
-            (table, lag) ->
-                metrics.add(
-                    Metric.ofTable(
-                        "trim_lag_seconds",
-                        "Time for which the removal of expired change records has had work left",
-                        table.account(),
-                        table.name(),
-                        Math.max(0, lag.toMillis()) / 1e3)));
+        .forEach((table, lag) ->
+            metrics.add(
+                Metric.ofTable(
+                    "trim_lag_seconds",
+                    "Time for which the removal of expired change records has had work left",
+                    table.account(),
+                    table.name(),
+                    Math.max(0, lag.toMillis()) / 1e3)));
     return metrics;
   }
 

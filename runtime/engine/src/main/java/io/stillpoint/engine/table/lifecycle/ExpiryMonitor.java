@@ -24,15 +24,14 @@ public final class ExpiryMonitor implements MetricSource {
     List<Metric> metrics = new ArrayList<>();
     expiry
         .lags()
-        .forEach(
-            (table, lag) ->
-                metrics.add(
-                    Metric.ofTable(
-                        "ttl_lag_seconds",
-                        "Time for which an expired item may have been waiting for its deletion",
-                        table.account(),
-                        table.name(),
-                        (double) lag.toSeconds())));
+        .forEach((table, lag) ->
+            metrics.add(
+                Metric.ofTable(
+                    "ttl_lag_seconds",
+                    "Time for which an expired item may have been waiting for its deletion",
+                    table.account(),
+                    table.name(),
+                    (double) lag.toSeconds())));
     return metrics;
   }
 }

@@ -208,13 +208,12 @@ final class TableDeletion {
     // Copy first: the listing may miss a deletion that starts concurrently.
     Map<String, TableIntent> known = Map.copyOf(deletions);
     List<TableIntent> active = intents.refresh(deadline);
-    known.forEach(
-        (name, intent) -> {
-          if (active.stream().noneMatch(other -> other.key().equals(intent.key()))) {
-            deletions.remove(name, intent);
-            streams.forget(intent.table());
-          }
-        });
+    known.forEach((name, intent) -> {
+      if (active.stream().noneMatch(other -> other.key().equals(intent.key()))) {
+        deletions.remove(name, intent);
+        streams.forget(intent.table());
+      }
+    });
     return active;
   }
 
@@ -319,15 +318,14 @@ final class TableDeletion {
         || locator
             .describe(intent.instance(), intent.table(), deadline)
             .filter(LocatedTable::isLive)
-            .filter(
-                current ->
-                    current.swap() != null
-                        || current.definition().deletionProtection()
-                        || !current
-                            .definition()
-                            .setting(TableAdoption.SETTING)
-                            .equals(definition.setting(TableAdoption.SETTING))
-                        || (definition.isMigrating() && !current.definition().isMigrating()))
+            .filter(current ->
+                current.swap() != null
+                    || current.definition().deletionProtection()
+                    || !current
+                        .definition()
+                        .setting(TableAdoption.SETTING)
+                        .equals(definition.setting(TableAdoption.SETTING))
+                    || (definition.isMigrating() && !current.definition().isMigrating()))
             .isPresent();
   }
 

@@ -80,12 +80,11 @@ public final class TableFinder {
       // A deletion's intent outlasts the registration, but clients already see the name as free.
       return findIntent(account, ref.name(), deadline)
           .filter(intent -> intent.kind() != Kind.CREATE)
-          .filter(
-              intent ->
-                  registry
-                      .find(account, ref.name(), deadline)
-                      .filter(row -> row.table().equals(intent.table()))
-                      .isPresent())
+          .filter(intent ->
+              registry
+                  .find(account, ref.name(), deadline)
+                  .filter(row -> row.table().equals(intent.table()))
+                  .isPresent())
           .map(TableIntent::toInfo);
     } catch (StorageException | ServiceException e) {
       return lastKnownUpdate(account, ref.name());
@@ -142,11 +141,10 @@ public final class TableFinder {
       }
     }
     return findRegistered(account, ref.name(), deadline)
-        .or(
-            () ->
-                findIntent(account, ref.name(), deadline)
-                    .filter(intent -> intent.kind() == Kind.CREATE)
-                    .map(TableIntent::toInfo))
+        .or(() ->
+            findIntent(account, ref.name(), deadline)
+                .filter(intent -> intent.kind() == Kind.CREATE)
+                .map(TableIntent::toInfo))
         // The creation may have finished between the two reads.
         .or(() -> findRegistered(account, ref.name(), deadline));
   }
@@ -173,12 +171,11 @@ public final class TableFinder {
     located.filter(LocatedTable::serves).ifPresent(onServing);
     return located
         .map(TableFinder::toInfo)
-        .or(
-            () ->
-                // A table that the backend has dropped stays DELETING until the deletion is due.
-                findIntent(row.account(), row.name(), deadline)
-                    .filter(intent -> TableDeletion.isDeletionOf(intent, row.table()))
-                    .map(TableIntent::toInfo));
+        .or(() ->
+            // A table that the backend has dropped stays DELETING until the deletion is due.
+            findIntent(row.account(), row.name(), deadline)
+                .filter(intent -> TableDeletion.isDeletionOf(intent, row.table()))
+                .map(TableIntent::toInfo));
   }
 
   static TableInfo toInfo(LocatedTable table) {

@@ -136,9 +136,8 @@ public final class Inventory {
       backends.unleased(instance).tables(Deadline.after(INSTANCE_TIMEOUT)).stream()
           .map(stored -> definitions.decode(instance, stored))
           .filter(copy -> copy.isLive() || copy.isSealed())
-          .forEach(
-              copy ->
-                  copies.computeIfAbsent(copy.stored().id(), id -> new ArrayList<>()).add(copy));
+          .forEach(copy ->
+              copies.computeIfAbsent(copy.stored().id(), id -> new ArrayList<>()).add(copy));
       return true;
     } catch (StorageException | ServiceException | IllegalArgumentException e) {
       LOG.debug("Cannot list the tables of instance '{}': {}", instance, e.getMessage());

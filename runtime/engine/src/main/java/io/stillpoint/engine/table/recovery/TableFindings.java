@@ -115,13 +115,12 @@ public final class TableFindings implements FindingSource {
 
   private List<Remedy> offer(TableCopies table) {
     return remedies.offer(table).stream()
-        .map(
-            shown ->
-                new Remedy(
-                    shown.name(),
-                    shown.effect(),
-                    shown.kind(),
-                    () -> applyIfStillOffered(table.id(), shown)))
+        .map(shown ->
+            new Remedy(
+                shown.name(),
+                shown.effect(),
+                shown.kind(),
+                () -> applyIfStillOffered(table.id(), shown)))
         .toList();
   }
 
@@ -137,10 +136,9 @@ public final class TableFindings implements FindingSource {
             .filter(
                 remedy -> remedy.effect().equals(shown.effect()) && remedy.kind() == shown.kind())
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        "The table has changed since the plan was made. Run recover again."));
+            .orElseThrow(() ->
+                new AdminException(
+                    "The table has changed since the plan was made. Run recover again."));
     current.action().run();
   }
 }

@@ -149,10 +149,8 @@ public final class SwapAdmin implements Swaps {
   @Override
   public List<SwapSummary> begin(
       String account, List<String> tables, String target, boolean allowVolatile) {
-    return translatingErrors(
-        () ->
-            submit(
-                List.of(new SwapPlanner(context, account, tables, target, allowVolatile).begin())));
+    return translatingErrors(() ->
+        submit(List.of(new SwapPlanner(context, account, tables, target, allowVolatile).begin())));
   }
 
   @Override
@@ -189,12 +187,11 @@ public final class SwapAdmin implements Swaps {
     return records.stream()
         .filter(record -> record.account().equals(account) && record.member(table).isPresent())
         .findFirst()
-        .orElseThrow(
-            () ->
-                context.registry().find(account, table, defaultDeadline()).isPresent()
-                    ? new AdminException(
-                        "Table '" + table + "' has no active swap. Run swap:status to list swaps.")
-                    : AdminException.tableNotFound(account, table));
+        .orElseThrow(() ->
+            context.registry().find(account, table, defaultDeadline()).isPresent()
+                ? new AdminException(
+                    "Table '" + table + "' has no active swap. Run swap:status to list swaps.")
+                : AdminException.tableNotFound(account, table));
   }
 
   @Override
@@ -209,17 +206,16 @@ public final class SwapAdmin implements Swaps {
 
   @Override
   public List<SwapSummary> finish(String account, List<String> tables, boolean force) {
-    return translatingErrors(
-        () -> {
-          if (!force) {
-            List<SwapRecord> open = context.records().listOpen();
-            tables.stream()
-                .map(table -> requireRecord(open, account, table))
-                .distinct()
-                .forEach(this::requireDurable);
-          }
-          return request(account, tables, State.FINISHING);
-        });
+    return translatingErrors(() -> {
+      if (!force) {
+        List<SwapRecord> open = context.records().listOpen();
+        tables.stream()
+            .map(table -> requireRecord(open, account, table))
+            .distinct()
+            .forEach(this::requireDurable);
+      }
+      return request(account, tables, State.FINISHING);
+    });
   }
 
   private void requireDurable(SwapRecord record) {

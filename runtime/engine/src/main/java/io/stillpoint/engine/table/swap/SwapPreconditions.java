@@ -71,15 +71,14 @@ public final class SwapPreconditions {
     return source.stored().spaces().stream()
         .filter(space -> !WriteContributors.isClaimed(table, space))
         .filter(space -> !context.data(source).page(space, null, 1).entries().isEmpty())
-        .map(
-            space ->
-                subject
-                    + "has entries in space "
-                    + space
-                    + " that no write contributor claims, so a swap would lose them."
-                    + (space == Spaces.PENDING || space == Spaces.STREAM
-                        ? " They are left from a change log; run table:discard-log."
-                        : " Use the Stillpoint version that wrote them."))
+        .map(space ->
+            subject
+                + "has entries in space "
+                + space
+                + " that no write contributor claims, so a swap would lose them."
+                + (space == Spaces.PENDING || space == Spaces.STREAM
+                    ? " They are left from a change log; run table:discard-log."
+                    : " Use the Stillpoint version that wrote them."))
         .toList();
   }
 
@@ -145,13 +144,12 @@ public final class SwapPreconditions {
     return context.registry().listAll(defaultDeadline()).stream()
         .filter(row -> related.contains(row.table()))
         .filter(row -> record.members().stream().anyMatch(m -> m.source().equals(row.instance())))
-        .map(
-            row ->
-                "Transactions in the last 7 days wrote to this swap's tables together with '"
-                    + row.name()
-                    + "', which would stay on '"
-                    + row.instance()
-                    + "'. Move the tables in one swap, for example with --group.")
+        .map(row ->
+            "Transactions in the last 7 days wrote to this swap's tables together with '"
+                + row.name()
+                + "', which would stay on '"
+                + row.instance()
+                + "'. Move the tables in one swap, for example with --group.")
         .toList();
   }
 }

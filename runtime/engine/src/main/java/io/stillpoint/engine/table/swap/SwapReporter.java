@@ -83,10 +83,9 @@ final class SwapReporter {
         record.startedAt(),
         record.changedAt(),
         loss.isPresent(),
-        loss.or(
-            () ->
-                Problem.join(
-                    problem(record, job), working ? overrun(member, progress) : Optional.empty())),
+        loss.or(() ->
+            Problem.join(
+                problem(record, job), working ? overrun(member, progress) : Optional.empty())),
         needsRecovery(record) ? List.of() : actionsOf(record),
         job.map(report -> report.job().id()));
   }

@@ -66,9 +66,9 @@ public abstract class RoleFixture extends RecordFixture {
 
   protected static String policy(String action) {
     return """
-        {"Version": "2012-10-17",
-         "Statement": {"Effect": "Allow", "Action": "dynamodb:%s", "Resource": "%s"}}
-        """
+    {"Version": "2012-10-17",
+     "Statement": {"Effect": "Allow", "Action": "dynamodb:%s", "Resource": "%s"}}
+    """
         .formatted(action, TABLE);
   }
 

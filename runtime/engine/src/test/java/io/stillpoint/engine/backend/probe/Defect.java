@@ -26,119 +26,99 @@ import java.util.function.UnaryOperator;
 
 /** Makes a good backend into a version with one defect. */
 public enum Defect {
-  RECODES_SORT_KEYS(
-      backend ->
-          argument(
-              changes(backend, Defect::recoded),
-              "read",
-              1,
-              (List<ReadKey> keys) ->
-                  keys.stream()
-                      .map(key -> new ReadKey(key.table(), key.space(), recoded(key.key())))
-                      .toList())),
+  RECODES_SORT_KEYS(backend ->
+      argument(
+          changes(backend, Defect::recoded),
+          "read",
+          1,
+          (List<ReadKey> keys) ->
+              keys.stream()
+                  .map(key -> new ReadKey(key.table(), key.space(), recoded(key.key())))
+                  .toList())),
   DAMAGES_LARGE_VALUES(
       backend -> changes(backend, change -> damagedIf(change.bytes() > 100_000, change))),
   DAMAGES_THE_LARGEST_VALUES(
       backend -> changes(backend, change -> damagedIf(change.bytes() > 2_400_000, change))),
-  DAMAGES_THE_LONGEST_KEYS(
-      backend ->
-          changes(backend, change -> damagedIf(change.key().joined().length() > 6_000, change))),
-  TRUNCATES_LARGE_BATCHES(
-      backend ->
-          argument(
-              backend,
-              "commit",
-              0,
-              (Batch batch) ->
-                  new Batch(
-                      batch.writeId(),
-                      batch.tables(),
-                      batch.changes().stream().limit(1_000).toList()))),
-  TRUNCATES_LARGE_LOADS(
-      backend ->
-          argument(
-              backend, "loadItems", 1, (List<?> items) -> items.stream().limit(1_000).toList())),
+  DAMAGES_THE_LONGEST_KEYS(backend ->
+      changes(backend, change -> damagedIf(change.key().joined().length() > 6_000, change))),
+  TRUNCATES_LARGE_BATCHES(backend ->
+      argument(
+          backend,
+          "commit",
+          0,
+          (Batch batch) ->
+              new Batch(
+                  batch.writeId(),
+                  batch.tables(),
+                  batch.changes().stream().limit(1_000).toList()))),
+  TRUNCATES_LARGE_LOADS(backend ->
+      argument(backend, "loadItems", 1, (List<?> items) -> items.stream().limit(1_000).toList())),
   FAILS_RANGES(backend -> failing(backend, "range")),
   FAILS_COMMITS(backend -> failing(backend, "commit")),
   FAILS_MEASURING(backend -> failing(backend, "measure")),
-  ORDERS_SIGNED_BYTES(
-      backend ->
-          pages(
-              backend,
-              page ->
-                  new Page(
-                      page.entries().stream()
-                          .sorted(
-                              Comparator.comparing(
-                                  entry -> entry.key().joined().array(), Arrays::compare))
-                          .toList(),
-                      page.more()))),
+  ORDERS_SIGNED_BYTES(backend ->
+      pages(
+          backend,
+          page ->
+              new Page(
+                  page.entries().stream()
+                      .sorted(
+                          Comparator.comparing(
+                              entry -> entry.key().joined().array(), Arrays::compare))
+                      .toList(),
+                  page.more()))),
   ENDS_AFTER_ONE_PAGE(backend -> pages(backend, page -> new Page(page.entries(), false))),
   NEVER_ENDS(backend -> pages(backend, page -> new Page(page.entries(), true))),
-  IGNORES_DIRECTION(
-      backend ->
-          queries(
-              backend, query -> new KeyRange.OfPartition(query.partition(), query.sorts(), false))),
-  EXCLUDES_LOWER_BOUND(
-      backend ->
-          bounds(backend, sorts -> sorts.from().isEmpty() ? sorts : sorts.after(sorts.from()))),
-  INCLUDES_UPPER_BOUND(
-      backend ->
-          bounds(
-              backend,
-              sorts ->
-                  sorts.to() == null ? sorts : new SortRange(sorts.from(), sorts.to().next()))),
-  IGNORES_SEGMENTS(
-      backend ->
-          ranges(
-              backend,
-              range ->
-                  range instanceof KeyRange.OfSpace scan
-                      ? new KeyRange.OfSpace(scan.from(), null)
-                      : range)),
-  RESTARTS_SCANS(
-      backend ->
-          ranges(
-              backend,
-              range ->
-                  range instanceof KeyRange.OfSpace
-                      ? new KeyRange.OfSpace(null, range.segment())
-                      : range)),
-  IGNORES_ABSENCE(
-      backend ->
-          ignoringConditions(
-              backend, change -> change.expectation() instanceof Expectation.Absent)),
-  IGNORES_WRITE_IDS(
-      backend ->
-          ignoringConditions(
-              backend, change -> change.expectation() instanceof Expectation.WrittenBy)),
+  IGNORES_DIRECTION(backend ->
+      queries(backend, query -> new KeyRange.OfPartition(query.partition(), query.sorts(), false))),
+  EXCLUDES_LOWER_BOUND(backend ->
+      bounds(backend, sorts -> sorts.from().isEmpty() ? sorts : sorts.after(sorts.from()))),
+  INCLUDES_UPPER_BOUND(backend ->
+      bounds(
+          backend,
+          sorts -> sorts.to() == null ? sorts : new SortRange(sorts.from(), sorts.to().next()))),
+  IGNORES_SEGMENTS(backend ->
+      ranges(
+          backend,
+          range ->
+              range instanceof KeyRange.OfSpace scan
+                  ? new KeyRange.OfSpace(scan.from(), null)
+                  : range)),
+  RESTARTS_SCANS(backend ->
+      ranges(
+          backend,
+          range ->
+              range instanceof KeyRange.OfSpace
+                  ? new KeyRange.OfSpace(null, range.segment())
+                  : range)),
+  IGNORES_ABSENCE(backend ->
+      ignoringConditions(backend, change -> change.expectation() instanceof Expectation.Absent)),
+  IGNORES_WRITE_IDS(backend ->
+      ignoringConditions(backend, change -> change.expectation() instanceof Expectation.WrittenBy)),
   IGNORES_CHECKS(
       backend -> ignoringConditions(backend, change -> change.kind() == Change.Kind.CHECK)),
   DELETES_UNCONDITIONALLY(
       backend -> ignoringConditions(backend, change -> change.kind() == Change.Kind.DELETE)),
   APPLIES_PART_OF_REFUSED_BATCH(Defect::notAtomic),
-  IGNORES_DELETES(
-      backend ->
-          skipping(
-              backend,
-              change -> change.kind() == Change.Kind.DELETE && change.space() == Spaces.ITEMS)),
-  KEEPS_INDEX_ENTRIES(
-      backend ->
-          skipping(
-              backend,
-              change -> change.kind() == Change.Kind.DELETE && Spaces.isIndex(change.space()))),
+  IGNORES_DELETES(backend ->
+      skipping(
+          backend,
+          change -> change.kind() == Change.Kind.DELETE && change.space() == Spaces.ITEMS)),
+  KEEPS_INDEX_ENTRIES(backend ->
+      skipping(
+          backend,
+          change -> change.kind() == Change.Kind.DELETE && Spaces.isIndex(change.space()))),
   LOSES_CHANGE_RECORDS(backend -> skipping(backend, change -> change.space() == Spaces.PENDING)),
   LOSES_LARGE_VALUES(backend -> skipping(backend, change -> change.bytes() > 65_535)),
-  RECODES_LOADS(
-      backend ->
-          argument(
-              backend,
-              "load",
-              2,
-              (List<Entry> entries) ->
-                  entries.stream()
-                      .map(entry -> new Entry(recoded(entry.key()), entry.writeId(), entry.value()))
-                      .toList())),
+  RECODES_LOADS(backend ->
+      argument(
+          backend,
+          "load",
+          2,
+          (List<Entry> entries) ->
+              entries.stream()
+                  .map(entry -> new Entry(recoded(entry.key()), entry.writeId(), entry.value()))
+                  .toList())),
   IGNORES_NEW_DEFINITIONS(backend -> argument(backend, "alter", 2, document -> ProbeTables.DRAFT)),
   KEEPS_DELETED_TABLES(backend -> backend.around("delete", (arguments, real) -> Optional.empty())),
   LISTS_NO_TABLES(backend -> backend.around("tables", (arguments, real) -> List.of()));

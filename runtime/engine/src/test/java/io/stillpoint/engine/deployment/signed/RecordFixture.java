@@ -50,13 +50,12 @@ public abstract class RecordFixture {
     Map<MetadataCollection, List<VersionedRow>> dump = new HashMap<>();
     COLLECTIONS.forEach(each -> dump.put(each, metadata.list(each, "", row -> row)));
     return () ->
-        dump.forEach(
-            (collection, rows) -> {
-              metadata
-                  .list(collection, "", VersionedRow::key)
-                  .forEach(key -> metadata.delete(collection, key));
-              rows.forEach(row -> metadata.add(collection, row.key(), row.value()));
-            });
+        dump.forEach((collection, rows) -> {
+          metadata
+              .list(collection, "", VersionedRow::key)
+              .forEach(key -> metadata.delete(collection, key));
+          rows.forEach(row -> metadata.add(collection, row.key(), row.value()));
+        });
   }
 
   protected String row() {

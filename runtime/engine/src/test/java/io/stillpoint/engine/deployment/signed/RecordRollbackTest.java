@@ -294,9 +294,8 @@ class RecordRollbackTest extends RecordFixture {
   }
 
   private static void add(DeploymentStore server, String name) {
-    server.update(
-        record ->
-            record.withOperator(name, new Operator(name, Set.of(Permission.VIEW), Instant.EPOCH)));
+    server.update(record ->
+        record.withOperator(name, new Operator(name, Set.of(Permission.VIEW), Instant.EPOCH)));
   }
 
   private void revoke(DeploymentStore server, String name) {

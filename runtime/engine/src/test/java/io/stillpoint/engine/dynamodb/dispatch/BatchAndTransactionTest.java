@@ -59,10 +59,9 @@ class BatchAndTransactionTest {
         "wide",
         false,
         IntStream.range(0, 20)
-            .mapToObj(
-                i ->
-                    Server.index(
-                        "i" + i, Kind.GLOBAL, 16 + i, Server.s("h"), null, Projection.Type.ALL))
+            .mapToObj(i ->
+                Server.index(
+                    "i" + i, Kind.GLOBAL, 16 + i, Server.s("h"), null, Projection.Type.ALL))
             .toArray(IndexDefinition[]::new));
     List<String> items =
         IntStream.range(0, 12)
@@ -345,13 +344,12 @@ class BatchAndTransactionTest {
     String big = "x".repeat(390 * 1024);
     String puts =
         IntStream.range(0, 11)
-            .mapToObj(
-                i ->
-                    "{'Put':{'TableName':'tab','Item':{'h':{'S':'"
-                        + i
-                        + "'},'p':{'S':'"
-                        + big
-                        + "'}}}}")
+            .mapToObj(i ->
+                "{'Put':{'TableName':'tab','Item':{'h':{'S':'"
+                    + i
+                    + "'},'p':{'S':'"
+                    + big
+                    + "'}}}}")
             .collect(Collectors.joining(","));
     assertEquals(
         "ValidationException: Transaction payload size cannot exceed 4MB. Payload Size: 4392994",

@@ -125,11 +125,10 @@ class ChangeLogTest {
   void ordersDelayedInsertAfterAnotherServersInsertAndDelete() {
     try (Server other = new Server(sqlite.storage())) {
       other.route(storage.describe(created.id(), deadline()).orElseThrow(), Server.INSTANCE);
-      beforeNextCommit(
-          () -> {
-            other.ok("PutItem", item("a", 1));
-            other.ok("DeleteItem", "{'TableName':'Log','Key':{'h':{'S':'a'}}}");
-          });
+      beforeNextCommit(() -> {
+        other.ok("PutItem", item("a", 1));
+        other.ok("DeleteItem", "{'TableName':'Log','Key':{'h':{'S':'a'}}}");
+      });
       put("a", 2);
     }
     assertEquals(List.of("INSERT", "REMOVE", "INSERT"), events(), "[DDB-6/order]");
@@ -351,13 +350,12 @@ class ChangeLogTest {
   @Test
   void fencesSequencerThatPaused() {
     put("a", 1);
-    beforeNextCommit(
-        () -> {
-          List<Entry> delivered = entries(Spaces.PENDING);
-          put("a", 2);
-          new Sequencer(InstantSource.system()).catchUp(log, deadline());
-          load(Spaces.PENDING, delivered);
-        });
+    beforeNextCommit(() -> {
+      List<Entry> delivered = entries(Spaces.PENDING);
+      put("a", 2);
+      new Sequencer(InstantSource.system()).catchUp(log, deadline());
+      load(Spaces.PENDING, delivered);
+    });
     assertEquals(List.of("INSERT", "MODIFY"), events(), "[DDB-6/once]");
   }
 
@@ -366,16 +364,15 @@ class ChangeLogTest {
     put("a", 1);
     List<FutureTask<Boolean>> readers = new ArrayList<>();
     AtomicInteger scans = new AtomicInteger();
-    beforeNextCommit(
-        () -> {
-          put("b", 1);
-          storage.beforeRange = (real, deadline) -> scans.incrementAndGet();
-          for (int i = 0; i < 3; i++) {
-            readers.add(new FutureTask<>(() -> sequencer.catchUp(log, deadline())));
-            Thread reader = Threads.start("reader", readers.get(i));
-            await("the reader waits", () -> reader.getState() == Thread.State.TIMED_WAITING);
-          }
-        });
+    beforeNextCommit(() -> {
+      put("b", 1);
+      storage.beforeRange = (real, deadline) -> scans.incrementAndGet();
+      for (int i = 0; i < 3; i++) {
+        readers.add(new FutureTask<>(() -> sequencer.catchUp(log, deadline())));
+        Thread reader = Threads.start("reader", readers.get(i));
+        await("the reader waits", () -> reader.getState() == Thread.State.TIMED_WAITING);
+      }
+    });
     sequencer.catchUp(log, deadline());
     for (FutureTask<Boolean> reader : readers) {
       assertTrue(reader.get(20, TimeUnit.SECONDS));
@@ -477,13 +474,12 @@ class ChangeLogTest {
   void fencesSequencerThatPausedWhileHeadMoved(int chunks) {
     appendChunks(chunks);
     put("b", 1);
-    beforeNextCommit(
-        () -> {
-          List<Entry> delivered = entries(Spaces.PENDING);
-          put("b", 2);
-          new Sequencer(InstantSource.system()).catchUp(log, deadline());
-          load(Spaces.PENDING, delivered);
-        });
+    beforeNextCommit(() -> {
+      List<Entry> delivered = entries(Spaces.PENDING);
+      put("b", 2);
+      new Sequencer(InstantSource.system()).catchUp(log, deadline());
+      load(Spaces.PENDING, delivered);
+    });
     assertEquals(chunks + 2, records().size());
   }
 

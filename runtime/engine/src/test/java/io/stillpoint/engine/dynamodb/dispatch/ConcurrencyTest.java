@@ -108,11 +108,10 @@ class ConcurrencyTest {
       List<Callable<String>> tasks = new ArrayList<>();
       for (int i = 0; i < WRITERS; i++) {
         Server target = i % 2 == 0 ? server : second;
-        tasks.add(
-            () -> {
-              Client.Reply response = target.send("PutItem", put);
-              return response.status() == 200 ? "won" : response.type();
-            });
+        tasks.add(() -> {
+          Client.Reply response = target.send("PutItem", put);
+          return response.status() == 200 ? "won" : response.type();
+        });
       }
       Map<String, Integer> counts = new HashMap<>();
       runAll(tasks).forEach(result -> counts.merge(result, 1, Integer::sum));
@@ -126,12 +125,11 @@ class ConcurrencyTest {
     List<Future<?>> putters = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       putters.add(
-          clients.submit(
-              () -> {
-                while (!stop.get()) {
-                  server.ok("PutItem", "{'TableName':'tab','Item':{'h':{'S':'k'}}}");
-                }
-              }));
+          clients.submit(() -> {
+            while (!stop.get()) {
+              server.ok("PutItem", "{'TableName':'tab','Item':{'h':{'S':'k'}}}");
+            }
+          }));
     }
     try {
       for (int i = 0; i < 50; i++) {
@@ -160,15 +158,14 @@ class ConcurrencyTest {
     }
     String read = "{'TransactItems':[" + gets + "]}";
     Future<Integer> reader =
-        clients.submit(
-            () -> {
-              int reads = 0;
-              while (!stop.get() || reads == 0) {
-                assertEquals(600, sum(second.send("TransactGetItems", read)), "seed " + seed);
-                reads++;
-              }
-              return reads;
-            });
+        clients.submit(() -> {
+          int reads = 0;
+          while (!stop.get() || reads == 0) {
+            assertEquals(600, sum(second.send("TransactGetItems", read)), "seed " + seed);
+            reads++;
+          }
+          return reads;
+        });
     List<Callable<Void>> tasks = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       Random random = new Random(seed + i);

@@ -103,9 +103,8 @@ class QuotaTest {
 
   private static double metric(ApiServer on, String name, String... labels) {
     return on.service.metrics().stream()
-        .filter(
-            metric ->
-                metric.name().equals(name) && metric.labels().values().containsAll(List.of(labels)))
+        .filter(metric ->
+            metric.name().equals(name) && metric.labels().values().containsAll(List.of(labels)))
         .mapToDouble(Metric::value)
         .sum();
   }

@@ -196,11 +196,10 @@ class ResponseMemoryTest {
           String query = QUERY.replace("tab", "small") + ",'Limit':1}";
           List<CompletableFuture<Integer>> all =
               IntStream.range(0, 64)
-                  .mapToObj(
-                      i ->
-                          CompletableFuture.supplyAsync(
-                              () -> server.send("Query", query).status(),
-                              task -> new Thread(task).start()))
+                  .mapToObj(i ->
+                      CompletableFuture.supplyAsync(
+                          () -> server.send("Query", query).status(),
+                          task -> new Thread(task).start()))
                   .toList();
           assertEquals(
               Set.of(200), all.stream().map(CompletableFuture::join).collect(Collectors.toSet()));

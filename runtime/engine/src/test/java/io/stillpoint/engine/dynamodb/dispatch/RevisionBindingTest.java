@@ -170,13 +170,12 @@ class RevisionBindingTest {
 
   @Test
   void followsTagsOfStreamDuringDeletion() {
-    assertFollowsStreamAfter(
-        () -> {
-          Map<String, Object> slow = TestEngine.properties("far");
-          slow.put(BackendProperties.CONTROL_PLANE_DELAY, 60_000L);
-          other.engine.backends.services().updateStorage(far.storage(), slow);
-          other.client.ok("DeleteTable", NAME);
-        });
+    assertFollowsStreamAfter(() -> {
+      Map<String, Object> slow = TestEngine.properties("far");
+      slow.put(BackendProperties.CONTROL_PLANE_DELAY, 60_000L);
+      other.engine.backends.services().updateStorage(far.storage(), slow);
+      other.client.ok("DeleteTable", NAME);
+    });
   }
 
   /** Runs the deletion after a request has been allowed, and before it reads the stream. */

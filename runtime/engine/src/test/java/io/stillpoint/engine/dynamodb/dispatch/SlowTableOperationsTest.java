@@ -153,14 +153,13 @@ class SlowTableOperationsTest {
                   .get(TableLifecycle.class)
                   .activeIntents(TestEngine.deadline())
                   .stream()
-                  .allMatch(
-                      intent ->
-                          restarted
-                              .deployment
-                              .get(TableLifecycle.class)
-                              .problem(intent)
-                              .orElse("")
-                              .contains("'far'")));
+                  .allMatch(intent ->
+                      restarted
+                          .deployment
+                          .get(TableLifecycle.class)
+                          .problem(intent)
+                          .orElse("")
+                          .contains("'far'")));
       restarted.addAndAwait("far", far);
       restarted.awaitStatus("FarCreated", "ACTIVE");
       restarted.awaitStatus("FarUpdated", "ACTIVE");

@@ -43,9 +43,8 @@ class StatementAuthorizationTest {
             Caller.DEFAULT_ACCOUNT,
             "localhost",
             BuiltInPolicies.principal(Caller.DEFAULT_ACCOUNT, "key", role, List.of("mine*")));
-    return new Client(
-        (request, reply) ->
-            server.engine().handler().handle(request.authenticatedAs(caller), reply));
+    return new Client((request, reply) ->
+        server.engine().handler().handle(request.authenticatedAs(caller), reply));
   }
 
   private static String statement(String verb, String table) {

@@ -208,12 +208,11 @@ class SuspendedRequestsTest {
           server.backends.suspensions().suspend("other", RequestSuspensions.DEFAULT_TIMEOUT);
       assertEquals(0, server.backends.suspensions().drain("other", defaultDeadline()));
       CompletableFuture<String> leased =
-          CompletableFuture.supplyAsync(
-              () -> {
-                try (var lease = server.backends.lease("other", defaultDeadline())) {
-                  return lease.properties().name();
-                }
-              });
+          CompletableFuture.supplyAsync(() -> {
+            try (var lease = server.backends.lease("other", defaultDeadline())) {
+              return lease.properties().name();
+            }
+          });
       server.backends.services().removeStorage(first.storage());
       first.close();
       assertFalse(leased.isDone(), "no service is available to lease");

@@ -132,12 +132,11 @@ class TwoServersTest {
     List<CompletableFuture<Void>> writers = new ArrayList<>();
     for (Server server : List.of(first, second, first, second)) {
       writers.add(
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 0; i < 40; i++) {
-                  server.ok("UpdateItem", ADD);
-                }
-              }));
+          CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 40; i++) {
+              server.ok("UpdateItem", ADD);
+            }
+          }));
     }
     for (CompletableFuture<Void> writer : writers) {
       writer.get(60, TimeUnit.SECONDS);

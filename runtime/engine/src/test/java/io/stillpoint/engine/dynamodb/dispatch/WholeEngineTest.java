@@ -134,16 +134,15 @@ class WholeEngineTest {
         Future<?>[] queries = new Future<?>[4];
         for (int i = 0; i < queries.length; i++) {
           queries[i] =
-              clients.submit(
-                  () -> {
-                    while (true) {
-                      Client.Reply response = client.send("Query", query);
-                      if (response.status() != 200) {
-                        assertEquals("ResourceNotFoundException", response.type(), response.text());
-                        return null;
-                      }
-                    }
-                  });
+              clients.submit(() -> {
+                while (true) {
+                  Client.Reply response = client.send("Query", query);
+                  if (response.status() != 200) {
+                    assertEquals("ResourceNotFoundException", response.type(), response.text());
+                    return null;
+                  }
+                }
+              });
         }
         client.ok("DeleteTable", "{'TableName':'people'}");
         for (Future<?> each : queries) {

@@ -317,10 +317,9 @@ class WriteCombiningTest {
   @Test
   void releasesKeyWhenNoWorkerIsFree() {
     ItemWriter writer =
-        writer(
-            task -> {
-              throw new TransientException("no worker");
-            });
+        writer(task -> {
+          throw new TransientException("no worker");
+        });
     CountDownLatch release = new CountDownLatch(1);
     storage.onCommit =
         (real, batch, deadline) -> {
@@ -402,10 +401,8 @@ class WriteCombiningTest {
                     "UpdateItem", KEY + ",'UpdateExpression':'REMOVE v','ReturnValues':'ALL_NEW'"),
                 new Write(
                     "UpdateItem", KEY + ",'UpdateExpression':'SET w = v','ReturnValues':'ALL_NEW'"))
-            .map(
-                write ->
-                    new Write(
-                        write.operation(), write.members().replace("'tab'", "'" + name + "'")))
+            .map(write ->
+                new Write(write.operation(), write.members().replace("'tab'", "'" + name + "'")))
             .toList();
     Random random = new Random(seed);
     List<Object> observed = new ArrayList<>();
@@ -540,11 +537,10 @@ class WriteCombiningTest {
   private static List<String> results(List<CompletableFuture<Response>> responses) {
     return responses.stream()
         .map(CompletableFuture::join)
-        .map(
-            response -> {
-              Matcher number = Pattern.compile("\"N\":\"(\\d+)").matcher(response.body().utf8());
-              return number.find() ? "v=" + number.group(1) : Integer.toString(response.status());
-            })
+        .map(response -> {
+          Matcher number = Pattern.compile("\"N\":\"(\\d+)").matcher(response.body().utf8());
+          return number.find() ? "v=" + number.group(1) : Integer.toString(response.status());
+        })
         .toList();
   }
 

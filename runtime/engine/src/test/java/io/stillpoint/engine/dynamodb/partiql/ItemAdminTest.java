@@ -17,11 +17,10 @@ import org.junit.jupiter.api.Test;
 class ItemAdminTest {
   private final List<Object> events = new ArrayList<>();
   private final Items items =
-      new ItemAdmin(
-          (request, reply) -> {
-            events.add(request.caller().principal().policies().get(0).name());
-            reply.accept(new Response(200, Bytes.utf8("{}"), () -> events.add("released")));
-          });
+      new ItemAdmin((request, reply) -> {
+        events.add(request.caller().principal().policies().get(0).name());
+        reply.accept(new Response(200, Bytes.utf8("{}"), () -> events.add("released")));
+      });
 
   private void run(String statement) {
     items.select(

@@ -172,10 +172,8 @@ class AssumeRoleTest extends StsFixture {
         tryAssume(app, "tenant" + narrowedTo(READ + "\n".repeat(2048 - policy(READ).length()))));
     String tags =
         IntStream.rangeClosed(1, 20)
-            .mapToObj(
-                i ->
-                    "&Tags.member.#.Key=#&Tags.member.#.Value=".replace("#", "" + i)
-                        + "v".repeat(256))
+            .mapToObj(i ->
+                "&Tags.member.#.Key=#&Tags.member.#.Value=".replace("#", "" + i) + "v".repeat(256))
             .collect(Collectors.joining());
     assertEquals("400 PackedPolicyTooLarge", tryAssume(app, "tenant" + tags));
   }

@@ -107,10 +107,8 @@ class TableAdminTest {
           "the tables are active and measured",
           () ->
               tables.list().stream()
-                      .filter(
-                          table ->
-                              table.status() == TableSummary.Status.ACTIVE
-                                  && table.items().isPresent())
+                      .filter(table ->
+                          table.status() == TableSummary.Status.ACTIVE && table.items().isPresent())
                       .count()
                   == 100);
       reads.set(0);
@@ -223,10 +221,9 @@ class TableAdminTest {
           "the foreign instance is rejected",
           () ->
               engine.backends.instances().stream()
-                  .anyMatch(
-                      state ->
-                          state.rejected()
-                              && state.problem().orElse("").contains("another-deployment")));
+                  .anyMatch(state ->
+                      state.rejected()
+                          && state.problem().orElse("").contains("another-deployment")));
     }
   }
 }

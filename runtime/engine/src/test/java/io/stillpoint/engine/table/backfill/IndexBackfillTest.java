@@ -101,14 +101,13 @@ class IndexBackfillTest {
 
   @Test
   void detectsBackfillWithoutItemCheck() {
-    assertBroken(
-        batch ->
-            new Batch(
-                batch.writeId(),
-                batch.tables(),
-                batch.changes().stream()
-                    .filter(change -> change.kind() != Change.Kind.CHECK)
-                    .toList()));
+    assertBroken(batch ->
+        new Batch(
+            batch.writeId(),
+            batch.tables(),
+            batch.changes().stream()
+                .filter(change -> change.kind() != Change.Kind.CHECK)
+                .toList()));
   }
 
   @Test
@@ -342,13 +341,10 @@ class IndexBackfillTest {
 
     private void drop(String name) {
       change(definition -> with(definition, name, IndexStatus.DELETING));
-      change(
-          definition ->
-              definition.withIndexes(
-                  definition.indexes().stream()
-                      .filter(index -> !index.name().equals(name))
-                      .toList(),
-                  definition.nextSpace()));
+      change(definition ->
+          definition.withIndexes(
+              definition.indexes().stream().filter(index -> !index.name().equals(name)).toList(),
+              definition.nextSpace()));
     }
 
     private static TableDefinition with(

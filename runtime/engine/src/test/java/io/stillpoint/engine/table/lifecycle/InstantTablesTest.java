@@ -56,11 +56,10 @@ class InstantTablesTest {
       for (int i = 0; i < 30; i++) {
         String name = "Table" + i;
         create(tables, name);
-        work.add(
-            () -> {
-              delete(tables, name);
-              return create(tables, name);
-            });
+        work.add(() -> {
+          delete(tables, name);
+          return create(tables, name);
+        });
       }
       for (Future<String> created : clients.invokeAll(work)) {
         assertTrue(created.get().contains("\"TableStatus\":\"ACTIVE\""), created.get());

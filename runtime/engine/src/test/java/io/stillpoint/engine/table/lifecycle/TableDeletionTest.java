@@ -127,10 +127,9 @@ class TableDeletionTest {
   private void assertInterruptedDeletionKeepsTable(Runnable change, StorageEngine storage) {
     AtomicReference<Runnable> onIntent = new AtomicReference<>(() -> {});
     try (TestEngine doomed = engine(onIntent)) {
-      onIntent.set(
-          () -> {
-            throw new Killed();
-          });
+      onIntent.set(() -> {
+        throw new Killed();
+      });
       assertThrows(Killed.class, () -> doomed.delete("Kept"));
     }
     change.run();
@@ -158,9 +157,8 @@ class TableDeletionTest {
   }
 
   private void protect() {
-    alter(
-        table ->
-            table.withSettings(table.billingMode(), table.throughput(), table.tableClass(), true));
+    alter(table ->
+        table.withSettings(table.billingMode(), table.throughput(), table.tableClass(), true));
   }
 
   @Test
@@ -193,26 +191,23 @@ class TableDeletionTest {
 
   @Test
   void resumedDeletionKeepsTableInSwap() {
-    assertInterruptedDeletionKeepsTable(
-        () ->
-            alter(
-                table -> table.withSwap(new TableSwap("a swap", TableSwap.Role.SERVES, 0, "far"))));
+    assertInterruptedDeletionKeepsTable(() ->
+        alter(table -> table.withSwap(new TableSwap("a swap", TableSwap.Role.SERVES, 0, "far"))));
   }
 
   /** The old copy is still on the instance that the intent names. */
   @Test
   void resumedDeletionKeepsMovedTable() {
-    assertInterruptedDeletionKeepsTable(
-        () -> {
-          try (TestEngine mover = new TestEngine(step -> {})) {
-            mover
-                .backends
-                .services()
-                .addCoordination(backend.coordination(), TestEngine.properties("local"));
-            TableRegistration row = mover.registry.listAll(TestEngine.deadline()).get(0);
-            mover.registry.move(row, "far", 0, TestEngine.deadline());
-          }
-        });
+    assertInterruptedDeletionKeepsTable(() -> {
+      try (TestEngine mover = new TestEngine(step -> {})) {
+        mover
+            .backends
+            .services()
+            .addCoordination(backend.coordination(), TestEngine.properties("local"));
+        TableRegistration row = mover.registry.listAll(TestEngine.deadline()).get(0);
+        mover.registry.move(row, "far", 0, TestEngine.deadline());
+      }
+    });
   }
 
   /** DeleteTable arrives before the swap has deleted the old copy. */

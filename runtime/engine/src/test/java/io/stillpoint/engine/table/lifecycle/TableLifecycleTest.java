@@ -75,17 +75,16 @@ class TableLifecycleTest {
     Thread caller = Thread.currentThread();
     AtomicBoolean unknown = new AtomicBoolean();
     StorageEngine storage =
-        storage(
-            (proxy, method, arguments) -> {
-              Object result = method.invoke(backend.storage(), arguments);
-              // Ignore the calls that background transitions make.
-              if (method.getName().equals("alter")
-                  && Thread.currentThread() == caller
-                  && unknown.getAndSet(false)) {
-                throw new OutcomeUnknownException("the response was lost");
-              }
-              return result;
-            });
+        storage((proxy, method, arguments) -> {
+          Object result = method.invoke(backend.storage(), arguments);
+          // Ignore the calls that background transitions make.
+          if (method.getName().equals("alter")
+              && Thread.currentThread() == caller
+              && unknown.getAndSet(false)) {
+            throw new OutcomeUnknownException("the response was lost");
+          }
+          return result;
+        });
     try (TestEngine engine = TestEngine.on(storage, backend.coordination(), step -> {})) {
       engine.create(CREATE);
       engine.awaitStatus("Half", "ACTIVE");
@@ -101,26 +100,25 @@ class TableLifecycleTest {
   void createsRolledBackTableAgain() {
     AtomicInteger creates = new AtomicInteger();
     StorageEngine storage =
-        storage(
-            (proxy, method, arguments) -> {
-              if (!method.getName().equals("create")
-                  || !((NewTable) arguments[0]).name().equals("Half")) {
-                return method.invoke(backend.storage(), arguments);
+        storage((proxy, method, arguments) -> {
+          if (!method.getName().equals("create")
+              || !((NewTable) arguments[0]).name().equals("Half")) {
+            return method.invoke(backend.storage(), arguments);
+          }
+          StoredTable created = StoredTable.created((NewTable) arguments[0]);
+          switch (creates.incrementAndGet()) {
+            case 1 -> throw new OutcomeUnknownException("the response was lost");
+            case 2 -> {
+              return created.deleting(created.revision());
+            }
+            default -> {
+              if (created.revision() == 1) {
+                throw new TableInUseException("its id was used");
               }
-              StoredTable created = StoredTable.created((NewTable) arguments[0]);
-              switch (creates.incrementAndGet()) {
-                case 1 -> throw new OutcomeUnknownException("the response was lost");
-                case 2 -> {
-                  return created.deleting(created.revision());
-                }
-                default -> {
-                  if (created.revision() == 1) {
-                    throw new TableInUseException("its id was used");
-                  }
-                  return method.invoke(backend.storage(), arguments);
-                }
-              }
-            });
+              return method.invoke(backend.storage(), arguments);
+            }
+          }
+        });
     try (TestEngine engine = TestEngine.on(storage, backend.coordination(), step -> {})) {
       engine.create(CREATE);
       engine.awaitStatus("Half", "ACTIVE");

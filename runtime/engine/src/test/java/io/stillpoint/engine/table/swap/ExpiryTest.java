@@ -95,18 +95,17 @@ class ExpiryTest {
   private CompletableFuture<CommitOutcome> beforeFirstDeletion(Runnable action) {
     StorageEngine storage = instances.get("left").storage();
     CompletableFuture<CommitOutcome> outcome = new CompletableFuture<>();
-    interceptLeft(
-        (proxy, method, arguments) -> {
-          if (method.getName().equals("commit")
-              && arguments[0] instanceof Batch batch
-              && batch.changes().get(0).kind() == Change.Kind.DELETE
-              && !outcome.isDone()) {
-            action.run();
-            outcome.complete(Commits.commit(storage, batch, Deadline.after(SwapServer.TIMEOUT)));
-            return outcome;
-          }
-          return forwardToLeft(method, arguments);
-        });
+    interceptLeft((proxy, method, arguments) -> {
+      if (method.getName().equals("commit")
+          && arguments[0] instanceof Batch batch
+          && batch.changes().get(0).kind() == Change.Kind.DELETE
+          && !outcome.isDone()) {
+        action.run();
+        outcome.complete(Commits.commit(storage, batch, Deadline.after(SwapServer.TIMEOUT)));
+        return outcome;
+      }
+      return forwardToLeft(method, arguments);
+    });
     return outcome;
   }
 
@@ -143,16 +142,15 @@ class ExpiryTest {
     CountDownLatch hanging = new CountDownLatch(2);
     CountDownLatch resume = new CountDownLatch(1);
     AtomicBoolean slow = new AtomicBoolean();
-    interceptLeft(
-        (proxy, method, arguments) -> {
-          if (slow.get()
-              && method.getName().equals("range")
-              && ((RangeRequest) arguments[0]).space() == EXPIRY_INDEX) {
-            hanging.countDown();
-            resume.await();
-          }
-          return forwardToLeft(method, arguments);
-        });
+    interceptLeft((proxy, method, arguments) -> {
+      if (slow.get()
+          && method.getName().equals("range")
+          && ((RangeRequest) arguments[0]).space() == EXPIRY_INDEX) {
+        hanging.countDown();
+        resume.await();
+      }
+      return forwardToLeft(method, arguments);
+    });
     server
         .backends
         .services()
@@ -225,19 +223,18 @@ class ExpiryTest {
   @Tag("NET-2")
   void deletesSeveralBatchesAtOnceWhenBehind() throws Exception {
     CountDownLatch calls = new CountDownLatch(3);
-    interceptLeft(
-        (proxy, method, arguments) -> {
-          if (method.getName().equals("range")
-              && ((RangeRequest) arguments[0]).space() == EXPIRY_INDEX
-              && calls.getCount() < 3) {
-            // After the first deletion, no read returns until two have begun.
-            calls.countDown();
-            calls.await();
-          } else if (method.getName().equals("commit") && isExpiry((Batch) arguments[0])) {
-            calls.countDown();
-          }
-          return forwardToLeft(method, arguments);
-        });
+    interceptLeft((proxy, method, arguments) -> {
+      if (method.getName().equals("range")
+          && ((RangeRequest) arguments[0]).space() == EXPIRY_INDEX
+          && calls.getCount() < 3) {
+        // After the first deletion, no read returns until two have begun.
+        calls.countDown();
+        calls.await();
+      } else if (method.getName().equals("commit") && isExpiry((Batch) arguments[0])) {
+        calls.countDown();
+      }
+      return forwardToLeft(method, arguments);
+    });
     server.create(TABLE);
     IntStream.range(0, 800).forEach(key -> put(key, 3600));
     setTtl(true);
@@ -252,11 +249,10 @@ class ExpiryTest {
   @Tag("NET-2")
   void reportsLagUntilDeletionsSucceed() {
     AtomicBoolean failing = new AtomicBoolean(true);
-    interceptLeft(
-        (proxy, method, arguments) ->
-            failing.get() && method.getName().equals("commit") && isExpiry((Batch) arguments[0])
-                ? CompletableFuture.completedFuture(new CommitOutcome.Transient("injected"))
-                : forwardToLeft(method, arguments));
+    interceptLeft((proxy, method, arguments) ->
+        failing.get() && method.getName().equals("commit") && isExpiry((Batch) arguments[0])
+            ? CompletableFuture.completedFuture(new CommitOutcome.Transient("injected"))
+            : forwardToLeft(method, arguments));
     server.create(TABLE);
     setTtl(true);
     put(1, 3600);

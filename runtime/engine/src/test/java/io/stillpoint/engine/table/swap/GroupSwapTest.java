@@ -99,10 +99,9 @@ class GroupSwapTest {
         () -> "all tables are settled on " + instance + ": " + server.swaps.list(),
         () ->
             tables.stream()
-                .allMatch(
-                    table ->
-                        server.status(table).isSettled()
-                            && server.status(table).servingInstance().equals(instance)));
+                .allMatch(table ->
+                    server.status(table).isSettled()
+                        && server.status(table).servingInstance().equals(instance)));
     tables.forEach(table -> assertEquals(instance, server.servedBy(table)));
   }
 

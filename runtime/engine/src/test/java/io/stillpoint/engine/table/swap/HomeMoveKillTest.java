@@ -82,14 +82,13 @@ class HomeMoveKillTest {
   private static void assertRecovered(
       SwapServer server, Map<String, TestBackend> instances, String home) {
     assertEquals(home, server.deployment.metadata.home());
-    instances.forEach(
-        (name, backend) -> {
-          VersionedKeyValueStore rows = backend.coordination().keyValues();
-          boolean usable =
-              rows.get("store", "id", deadline()).isPresent()
-                  && rows.get("store", "move", deadline()).isEmpty();
-          assertEquals(name.equals(home), usable, "whether the store on " + name + " is usable");
-        });
+    instances.forEach((name, backend) -> {
+      VersionedKeyValueStore rows = backend.coordination().keyValues();
+      boolean usable =
+          rows.get("store", "id", deadline()).isPresent()
+              && rows.get("store", "move", deadline()).isEmpty();
+      assertEquals(name.equals(home), usable, "whether the store on " + name + " is usable");
+    });
     assertTrue(server.get("Music", 1).contains("kept"));
     server.create("After");
     HomeMoveTest.move(server, "right", step -> {});

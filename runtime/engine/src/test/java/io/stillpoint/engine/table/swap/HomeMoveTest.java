@@ -163,10 +163,9 @@ class HomeMoveTest {
   void keepsTableThatIsCreatedDuringMove() {
     SwapServer server = startWithTable();
     Thread creator =
-        new Thread(
-            () ->
-                server.registry.add(
-                    new TableRegistration("1", "Late", TableId.random(), "left"), deadline()));
+        new Thread(() ->
+            server.registry.add(
+                new TableRegistration("1", "Late", TableId.random(), "left"), deadline()));
     move(
         server,
         "right",
@@ -235,12 +234,11 @@ class HomeMoveTest {
     assertThrows(
         OutcomeUnknownException.class,
         () ->
-            paused.deployment.metadata.call(
-                (store, deadline) -> {
-                  move(server, "right", step -> {});
-                  paused.clock.advance(Duration.ofSeconds(7));
-                  return store.keyValues().create("probe", "late", Bytes.EMPTY, deadline());
-                }));
+            paused.deployment.metadata.call((store, deadline) -> {
+              move(server, "right", step -> {});
+              paused.clock.advance(Duration.ofSeconds(7));
+              return store.keyValues().create("probe", "late", Bytes.EMPTY, deadline());
+            }));
 
     assertHome("right", paused);
   }

@@ -247,15 +247,14 @@ class RecoveryTest {
 
   /** The filter runs after each read, and raises the cutover number as the monitor would. */
   private List<TableCopies> findDisagreementsWhileRegistrationChanges(long changes) {
-    return server.deployment.inventory.find(
-        table -> {
-          TableRegistration row = table.requireRegistration();
-          if (row.cutoverNumber() < changes) {
-            server.registry.move(
-                row, row.instance(), row.cutoverNumber() + 1, TableData.defaultDeadline());
-          }
-          return table.disagrees();
-        });
+    return server.deployment.inventory.find(table -> {
+      TableRegistration row = table.requireRegistration();
+      if (row.cutoverNumber() < changes) {
+        server.registry.move(
+            row, row.instance(), row.cutoverNumber() + 1, TableData.defaultDeadline());
+      }
+      return table.disagrees();
+    });
   }
 
   @Test

@@ -137,15 +137,14 @@ class SlowSwapTest {
   private IntStream keysOfOneShard() {
     KeySchema schema = server.copyOn("left", "Music").definition().key();
     return IntStream.iterate(0, key -> key + 1)
-        .filter(
-            key -> {
-              Map<String, AttributeValue> attributes =
-                  Map.of(
-                      "h", new AttributeValue.S("h"),
-                      "r", new AttributeValue.N(BigDecimal.valueOf(key)));
-              Bytes digest = KeyCodec.digest(ItemEntry.key(schema, attributes));
-              return digest.at(0) % ExpiryIndex.SHARDS == 0;
-            });
+        .filter(key -> {
+          Map<String, AttributeValue> attributes =
+              Map.of(
+                  "h", new AttributeValue.S("h"),
+                  "r", new AttributeValue.N(BigDecimal.valueOf(key)));
+          Bytes digest = KeyCodec.digest(ItemEntry.key(schema, attributes));
+          return digest.at(0) % ExpiryIndex.SHARDS == 0;
+        });
   }
 
   private void putExpiring(int key, Instant expiry) {

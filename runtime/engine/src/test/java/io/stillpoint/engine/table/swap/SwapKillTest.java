@@ -59,11 +59,10 @@ class SwapKillTest {
         ALL
             ? steps.stream().flatMap(step -> Stream.of(new Kill(step, false), new Kill(step, true)))
             : steps.subList(0, 1).stream().map(step -> new Kill(step, random.nextBoolean()));
-    return kills.map(
-        kill ->
-            DynamicTest.dynamicTest(
-                kill.step() + (kill.withSecondServer() ? " with a second server" : ""),
-                () -> assertNothingLost(kill)));
+    return kills.map(kill ->
+        DynamicTest.dynamicTest(
+            kill.step() + (kill.withSecondServer() ? " with a second server" : ""),
+            () -> assertNothingLost(kill)));
   }
 
   private void assertNothingLost(Kill kill) throws Exception {
@@ -174,13 +173,12 @@ class SwapKillTest {
   /** Each key must hold its last acknowledged value or the value that was in flight at the kill. */
   private static void assertWritesSurvived(
       SwapServer server, SwapStep step, Map<Integer, Integer> acknowledged) {
-    acknowledged.forEach(
-        (key, number) -> {
-          int actual = number(server, key);
-          assertTrue(
-              actual == number || actual == number + KilledServer.KEYS,
-              () -> "[RT-5/lost] " + step + ": " + key + " is " + actual + ", not " + number);
-        });
+    acknowledged.forEach((key, number) -> {
+      int actual = number(server, key);
+      assertTrue(
+          actual == number || actual == number + KilledServer.KEYS,
+          () -> "[RT-5/lost] " + step + ": " + key + " is " + actual + ", not " + number);
+    });
   }
 
   private static int number(SwapServer server, int key) {

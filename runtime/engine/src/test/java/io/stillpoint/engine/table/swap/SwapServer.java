@@ -111,14 +111,13 @@ final class SwapServer implements AutoCloseable {
     tables = deployment.get(TableAdmin.class);
     client = new Client(engine);
     recovery = deployment.get(TableFindings.class);
-    instances.forEach(
-        (name, backend) -> {
-          if (name.equals("local") || (folder != null && !name.startsWith("generic"))) {
-            // The other instances get the generic store, which only a home instance uses.
-            backends.services().addCoordination(backend.coordination(), ownProperties(name));
-          }
-          backends.services().addStorage(backend.storage(), ownProperties(name));
-        });
+    instances.forEach((name, backend) -> {
+      if (name.equals("local") || (folder != null && !name.startsWith("generic"))) {
+        // The other instances get the generic store, which only a home instance uses.
+        backends.services().addCoordination(backend.coordination(), ownProperties(name));
+      }
+      backends.services().addStorage(backend.storage(), ownProperties(name));
+    });
     context =
         new SwapContext(
             backends,
@@ -375,10 +374,9 @@ final class SwapServer implements AutoCloseable {
   String servedBy(String table) {
     List<String> serving =
         instances.keySet().stream()
-            .filter(
-                instance ->
-                    stored(instance, table) != null
-                        && LocatedTable.of(instance, stored(instance, table)).serves())
+            .filter(instance ->
+                stored(instance, table) != null
+                    && LocatedTable.of(instance, stored(instance, table)).serves())
             .toList();
     if (serving.size() != 1) {
       throw new AssertionError("[RT-5/one-serving-copy] the table is served by " + serving);

@@ -741,9 +741,8 @@ class SwapTest {
     server.createWithItems("Music");
     SnapshotDirectory snapshots =
         new SnapshotDirectory(server.backends, server.backends.services());
-    instances.forEach(
-        (name, backend) ->
-            snapshots.addSnapshots(backend.snapshots(), SwapServer.properties(name)));
+    instances.forEach((name, backend) ->
+        snapshots.addSnapshots(backend.snapshots(), SwapServer.properties(name)));
     Path file = folder.resolve("music.jsonl");
     runOnceAt(
         SwapStep.MOVED,
@@ -1093,22 +1092,22 @@ class SwapTest {
     server.createWithItems("Music");
     String stored =
         """
-    {"format":3,"id":"old","account":"%s","members":[{"name":"%s","table":"%s",\
-        "source":"left","target":"right","phase":"PENDING","progress":""}],"state":"%s",\
-        "cutovers":0,"started":1,"changed":1}""";
+        {"format":3,"id":"old","account":"%s","members":[{"name":"%s","table":"%s",\
+            "source":"left","target":"right","phase":"PENDING","progress":""}],"state":"%s",\
+            "cutovers":0,"started":1,"changed":1}\
+        """;
     TableId id = server.stored("left", "Music").id();
     Map.of("Music", "MOVING", "Ancient", "ENDED")
-        .forEach(
-            (name, state) ->
-                instances
-                    .get("local")
-                    .coordination()
-                    .keyValues()
-                    .create(
-                        "swap",
-                        SwapServer.ACCOUNT + "/" + name,
-                        Bytes.utf8(stored.formatted(SwapServer.ACCOUNT, name, id, state)),
-                        defaultDeadline()));
+        .forEach((name, state) ->
+            instances
+                .get("local")
+                .coordination()
+                .keyValues()
+                .create(
+                    "swap",
+                    SwapServer.ACCOUNT + "/" + name,
+                    Bytes.utf8(stored.formatted(SwapServer.ACCOUNT, name, id, state)),
+                    defaultDeadline()));
     server.awaitState("Music", "CUT_OVER");
     await("the ended record is deleted", () -> server.context.records().listAll().size() == 1);
   }

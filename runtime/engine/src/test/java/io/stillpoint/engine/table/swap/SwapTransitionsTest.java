@@ -52,10 +52,8 @@ class SwapTransitionsTest {
   @Test
   void choosesOnlySafeActions() {
     all()
-        .forEach(
-            input ->
-                assertTrue(
-                    isSafe(input), () -> "[RT-5/transition] " + input + ": " + input.action()));
+        .forEach(input ->
+            assertTrue(isSafe(input), () -> "[RT-5/transition] " + input + ": " + input.action()));
     assertEquals(
         EnumSet.allOf(Action.class), all().stream().map(Input::action).collect(Collectors.toSet()));
   }

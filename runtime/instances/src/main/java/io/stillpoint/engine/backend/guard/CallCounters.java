@@ -58,16 +58,15 @@ public final class CallCounters {
 
   public CallCounts total() {
     Map<String, CallCounts.Tally> tallies = new HashMap<>();
-    byOperation.forEach(
-        (operation, counter) ->
-            tallies.put(
-                operation,
-                new CallCounts.Tally(
-                    counter.calls.sum(),
-                    counter.errors.sum(),
-                    counter.unanswered.sum(),
-                    counter.wrong.sum(),
-                    TimeUnit.NANOSECONDS.toMicros(counter.nanos.sum()))));
+    byOperation.forEach((operation, counter) ->
+        tallies.put(
+            operation,
+            new CallCounts.Tally(
+                counter.calls.sum(),
+                counter.errors.sum(),
+                counter.unanswered.sum(),
+                counter.wrong.sum(),
+                TimeUnit.NANOSECONDS.toMicros(counter.nanos.sum()))));
     return new CallCounts(tallies);
   }
 

@@ -34,19 +34,18 @@ import org.jspecify.annotations.Nullable;
 record Checksums(DataFormatSource format, Consumer<DamagedEntryException> onDamage) {
   Batch add(Batch batch) {
     List<Change> changes = new ArrayList<>(batch.changes());
-    changes.replaceAll(
-        change ->
-            change.value() == null
-                ? change
-                : new Change(
-                    change.table(),
-                    change.space(),
-                    change.key(),
-                    change.expectation(),
-                    change.kind(),
-                    add(address(change), batch.writeId(), change.value()),
-                    change.wantOld(),
-                    change.owner()));
+    changes.replaceAll(change ->
+        change.value() == null
+            ? change
+            : new Change(
+                change.table(),
+                change.space(),
+                change.key(),
+                change.expectation(),
+                change.kind(),
+                add(address(change), batch.writeId(), change.value()),
+                change.wantOld(),
+                change.owner()));
     return new Batch(batch.writeId(), batch.tables(), changes);
   }
 
@@ -112,12 +111,11 @@ record Checksums(DataFormatSource format, Consumer<DamagedEntryException> onDama
   CommitOutcome verify(Batch batch, CommitOutcome outcome) {
     if (outcome instanceof CommitOutcome.Mismatch mismatch) {
       Map<Integer, CommitOutcome.Current> failed = new HashMap<>(mismatch.failed());
-      failed.replaceAll(
-          (i, current) ->
-              current.entry() == null
-                  ? current
-                  : new CommitOutcome.Current(
-                      verify(address(batch.changes().get(i)), current.entry())));
+      failed.replaceAll((i, current) ->
+          current.entry() == null
+              ? current
+              : new CommitOutcome.Current(
+                  verify(address(batch.changes().get(i)), current.entry())));
       return new CommitOutcome.Mismatch(failed);
     } else if (outcome instanceof CommitOutcome.Applied applied && !applied.old().isEmpty()) {
       Map<Integer, Entry> old = new HashMap<>(applied.old());

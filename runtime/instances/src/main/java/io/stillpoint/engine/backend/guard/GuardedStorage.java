@@ -178,24 +178,23 @@ public final class GuardedStorage implements StorageEngine {
     CompletionStage<T> stage =
         Stages.offload(starter, () -> invoke(running, call, mutating))
             .thenCompose(started -> started);
-    stage.whenComplete(
-        (result, failure) -> {
-          monitor.end(running);
-          Throwable cause = Stages.unwrap(failure);
-          if (cause == null && result != null) {
-            running.count(CallOutcome.ofResult(result));
-            response.complete(result);
-          } else if (cause instanceof StorageException allowed) {
-            running.count(CallOutcome.ofFailure(cause));
-            response.completeExceptionally(monitor.attribute(allowed));
-          } else if (cause instanceof OutOfMemoryError) {
-            running.count(CallOutcome.ofFailure(cause));
-            response.completeExceptionally(cause);
-          } else {
-            monitor.reportViolation(running, "completed a " + operation + " with " + cause, cause);
-            response.completeExceptionally(translate(operation, cause, mutating));
-          }
-        });
+    stage.whenComplete((result, failure) -> {
+      monitor.end(running);
+      Throwable cause = Stages.unwrap(failure);
+      if (cause == null && result != null) {
+        running.count(CallOutcome.ofResult(result));
+        response.complete(result);
+      } else if (cause instanceof StorageException allowed) {
+        running.count(CallOutcome.ofFailure(cause));
+        response.completeExceptionally(monitor.attribute(allowed));
+      } else if (cause instanceof OutOfMemoryError) {
+        running.count(CallOutcome.ofFailure(cause));
+        response.completeExceptionally(cause);
+      } else {
+        monitor.reportViolation(running, "completed a " + operation + " with " + cause, cause);
+        response.completeExceptionally(translate(operation, cause, mutating));
+      }
+    });
     return response;
   }
 
@@ -334,9 +333,8 @@ public final class GuardedStorage implements StorageEngine {
     Batch stored = checksums.add(batch);
     CompletionStage<CommitOutcome> commit =
         start(operation, deadline, () -> storage.commit(stored, deadline), TIMED_OUT)
-            .thenApply(
-                outcome ->
-                    requireValidWrite(operation, outcome, validator.violation(batch, outcome)));
+            .thenApply(outcome ->
+                requireValidWrite(operation, outcome, validator.violation(batch, outcome)));
     if (purpose != CommitPurpose.METADATA) {
       commit =
           commit.whenComplete((outcome, failure) -> recordFailure(failure)).thenApply(this::record);
@@ -347,12 +345,11 @@ public final class GuardedStorage implements StorageEngine {
   @Override
   public Optional<KeyLock> lock(List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
     Optional<KeyLock> held =
-        recordingFailure(
-            () ->
-                read(
-                    "lock",
-                    deadline,
-                    () -> Objects.requireNonNull(storage.lock(tables, keys, deadline))));
+        recordingFailure(() ->
+            read(
+                "lock",
+                deadline,
+                () -> Objects.requireNonNull(storage.lock(tables, keys, deadline))));
     return held.map(locked -> new GuardedKeys(locked, keys, deadline));
   }
 
@@ -388,14 +385,11 @@ public final class GuardedStorage implements StorageEngine {
       return checksums.verify(
           batch,
           record(
-              recordingFailure(
-                  () -> {
-                    CommitOutcome outcome =
-                        mutate(
-                            "commit", deadline, () -> Objects.requireNonNull(held.commit(stored)));
-                    return requireValidWrite(
-                        "commit", outcome, validator.violation(batch, outcome));
-                  })));
+              recordingFailure(() -> {
+                CommitOutcome outcome =
+                    mutate("commit", deadline, () -> Objects.requireNonNull(held.commit(stored)));
+                return requireValidWrite("commit", outcome, validator.violation(batch, outcome));
+              })));
     }
 
     @Override

@@ -99,14 +99,13 @@ public final class CompatibilityCheck {
           probeTable = find(ProbeTables.REFERENCE);
           probeTable
               .filter(ProbeTables::isSealed)
-              .ifPresent(
-                  table ->
-                      require(
-                          table.document().equals(ProbeTables.SEALED)
-                              && table.account().equals(SystemTables.ACCOUNT)
-                              && table.name().equals(ProbeTables.REFERENCE)
-                              && table.spaces().equals(creation(ProbeTables.REFERENCE).spaces()),
-                          "the backend returned another definition than was written"));
+              .ifPresent(table ->
+                  require(
+                      table.document().equals(ProbeTables.SEALED)
+                          && table.account().equals(SystemTables.ACCOUNT)
+                          && table.name().equals(ProbeTables.REFERENCE)
+                          && table.spaces().equals(creation(ProbeTables.REFERENCE).spaces()),
+                      "the backend returned another definition than was written"));
         });
   }
 

@@ -138,10 +138,9 @@ class GuardedStorageTest {
   void overridesEveryMethod() {
     List<String> missing =
         Arrays.stream(StorageEngine.class.getMethods())
-            .filter(
-                method ->
-                    Arrays.stream(GuardedStorage.class.getDeclaredMethods())
-                        .noneMatch(one -> isSame(method, one)))
+            .filter(method ->
+                Arrays.stream(GuardedStorage.class.getDeclaredMethods())
+                    .noneMatch(one -> isSame(method, one)))
             .map(Method::getName)
             .toList();
     assertEquals(List.of(), missing);
@@ -194,10 +193,9 @@ class GuardedStorageTest {
   @Test
   void propagatesStorageExceptions() {
     StorageEngine storage =
-        guarded(
-            () -> {
-              throw new TransientException("away");
-            });
+        guarded(() -> {
+          throw new TransientException("away");
+        });
     assertThrows(TransientException.class, () -> read(storage, 1));
     assertEquals(List.of(), violations);
   }
@@ -205,10 +203,9 @@ class GuardedStorageTest {
   @Test
   void translatesUnexpectedExceptions() {
     StorageEngine storage =
-        guarded(
-            () -> {
-              throw new NoClassDefFoundError("com/example/Missing");
-            });
+        guarded(() -> {
+          throw new NoClassDefFoundError("com/example/Missing");
+        });
     assertThrows(InternalException.class, () -> read(storage, 1));
     assertThrows(OutcomeUnknownException.class, () -> storage.delete(TABLE, defaultDeadline()));
     CompletionException failed =
@@ -312,18 +309,16 @@ class GuardedStorageTest {
   void interruptsOverdueCall() throws Exception {
     CountDownLatch inside = new CountDownLatch(1);
     StorageEngine storage =
-        guarded(
-            () -> {
-              inside.countDown();
-              new CountDownLatch(1).await();
-              return null;
-            });
+        guarded(() -> {
+          inside.countDown();
+          new CountDownLatch(1).await();
+          return null;
+        });
     FutureTask<Boolean> call =
-        new FutureTask<>(
-            () -> {
-              assertThrows(InternalException.class, () -> storage.tables(Deadline.after(NO_GRACE)));
-              return Thread.currentThread().isInterrupted();
-            });
+        new FutureTask<>(() -> {
+          assertThrows(InternalException.class, () -> storage.tables(Deadline.after(NO_GRACE)));
+          return Thread.currentThread().isInterrupted();
+        });
     Thread thread = new Thread(call, "caller");
     thread.start();
     assertTrue(inside.await(20, TimeUnit.SECONDS));
@@ -430,11 +425,9 @@ class GuardedStorageTest {
     ReadKey address = new ReadKey(TABLE, 0, key(1));
     for (boolean isNew : List.of(false, true)) {
       StorageEngine storage =
-          guarded(
-              () -> {
-                throw new DamagedEntryException(
-                    address, isNew ? WriteId.fresh() : new WriteId(1, 1));
-              });
+          guarded(() -> {
+            throw new DamagedEntryException(address, isNew ? WriteId.fresh() : new WriteId(1, 1));
+          });
       assertThrows(DamagedEntryException.class, () -> storage.describe(TABLE, defaultDeadline()));
       assertEquals(isNew ? 1 : 0, monitor.counters().total().total().errors());
     }

@@ -34,11 +34,10 @@ record AtomicAction(Entry entry, List<KeyAccess> parts, boolean optional) {
     return new AtomicAction(
         entry,
         parts.stream()
-            .map(
-                p ->
-                    p instanceof KeyAccess.AppliedWrite w
-                        ? new KeyAccess.AppliedWrite(w.write(), null)
-                        : p)
+            .map(p ->
+                p instanceof KeyAccess.AppliedWrite w
+                    ? new KeyAccess.AppliedWrite(w.write(), null)
+                    : p)
             .toList(),
         true);
   }

@@ -47,17 +47,16 @@ public record Dump(
     }
     items.forEach(item -> found.put(table.keyOf(item), table.imageOf(item)));
     List<Entry> entries = new ArrayList<>(found.size());
-    found.forEach(
-        (key, image) ->
-            entries.add(
-                new Entry(
-                    "dump-" + table.name(),
-                    entries.size() + 1L,
-                    0,
-                    new Read(Source.FINAL, List.of(key), true, View.TABLE),
-                    startNanos,
-                    endNanos,
-                    Outcome.ok(image))));
+    found.forEach((key, image) ->
+        entries.add(
+            new Entry(
+                "dump-" + table.name(),
+                entries.size() + 1L,
+                0,
+                new Read(Source.FINAL, List.of(key), true, View.TABLE),
+                startNanos,
+                endNanos,
+                Outcome.ok(image))));
     return entries;
   }
 

@@ -69,24 +69,23 @@ final class EventualReadChecker {
       List<Finding> findings) {
     image
         .attributes()
-        .forEach(
-            (attribute, value) -> {
-              Long writtenAt = firstWritten.get(new Value(key, attribute, value));
-              if ((writtenAt == null || writtenAt > entry.returned())
-                  && !added.containsKey(new Name(key, attribute))) {
-                findings.add(
-                    new Finding(
-                        Finding.Kind.NEVER_WRITTEN,
-                        List.of(key),
-                        entry.name()
-                            + " read "
-                            + attribute
-                            + " = "
-                            + value
-                            + ", which no client had written by then",
-                        List.of(entry)));
-              }
-            });
+        .forEach((attribute, value) -> {
+          Long writtenAt = firstWritten.get(new Value(key, attribute, value));
+          if ((writtenAt == null || writtenAt > entry.returned())
+              && !added.containsKey(new Name(key, attribute))) {
+            findings.add(
+                new Finding(
+                    Finding.Kind.NEVER_WRITTEN,
+                    List.of(key),
+                    entry.name()
+                        + " read "
+                        + attribute
+                        + " = "
+                        + value
+                        + ", which no client had written by then",
+                    List.of(entry)));
+          }
+        });
   }
 
   private static List<Write> writes(Operation operation) {
@@ -105,9 +104,7 @@ final class EventualReadChecker {
       values = update.set();
       update.add().keySet().forEach(a -> added.put(new Name(write.key(), a), true));
     }
-    values.forEach(
-        (attribute, value) ->
-            firstWritten.merge(
-                new Value(write.key(), attribute, value), entry.invoked(), Math::min));
+    values.forEach((attribute, value) ->
+        firstWritten.merge(new Value(write.key(), attribute, value), entry.invoked(), Math::min));
   }
 }

@@ -55,9 +55,8 @@ final class Frontier {
 
   List<Config> configs() {
     List<Config> all = new ArrayList<>(usedSets.size());
-    usedSets.forEach(
-        (position, sets) ->
-            sets.forEach(s -> all.add(new Config(position.state, position.done, s))));
+    usedSets.forEach((position, sets) ->
+        sets.forEach(s -> all.add(new Config(position.state, position.done, s))));
     return all;
   }
 

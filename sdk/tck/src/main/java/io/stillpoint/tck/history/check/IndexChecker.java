@@ -59,12 +59,11 @@ public final class IndexChecker {
             finding(key, name + " holds " + entry + " but the item projects to " + expectedEntry));
       }
     }
-    expected.forEach(
-        (key, expectedEntry) -> {
-          if (!found.containsKey(key)) {
-            findings.add(finding(key, name + " lacks the entry " + expectedEntry));
-          }
-        });
+    expected.forEach((key, expectedEntry) -> {
+      if (!found.containsKey(key)) {
+        findings.add(finding(key, name + " lacks the entry " + expectedEntry));
+      }
+    });
   }
 
   private static Finding finding(Key key, String summary) {

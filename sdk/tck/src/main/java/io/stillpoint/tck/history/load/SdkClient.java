@@ -136,11 +136,10 @@ public final class SdkClient implements Client {
   private Outcome transactGet(Read read) {
     var items =
         read.keys().stream()
-            .map(
-                k ->
-                    software.amazon.awssdk.services.dynamodb.model.TransactGetItem.builder()
-                        .get(g -> g.tableName(table.name()).key(SdkItems.key(table, k)))
-                        .build())
+            .map(k ->
+                software.amazon.awssdk.services.dynamodb.model.TransactGetItem.builder()
+                    .get(g -> g.tableName(table.name()).key(SdkItems.key(table, k)))
+                    .build())
             .toList();
     List<Image> images =
         sdk.transactGetItems(r -> r.transactItems(items)).responses().stream()

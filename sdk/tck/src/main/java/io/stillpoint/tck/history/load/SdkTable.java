@@ -34,41 +34,38 @@ public final class SdkTable {
   /** Creates the same table with other names for its two key attributes. */
   public static TableModel create(
       DynamoDbClient sdk, String name, String hash, String range, Duration timeout) {
-    sdk.createTable(
-        r ->
-            r.tableName(name)
-                .billingMode(BillingMode.PAY_PER_REQUEST)
-                .attributeDefinitions(
-                    attribute(hash, ScalarAttributeType.S),
-                    attribute(range, ScalarAttributeType.S),
-                    attribute(WorkloadSchema.VALUE, ScalarAttributeType.S),
-                    attribute(WorkloadSchema.GLOBAL_HASH, ScalarAttributeType.S),
-                    attribute(WorkloadSchema.LOCAL_RANGE, ScalarAttributeType.N))
-                .keySchema(keys(hash, range))
-                .globalSecondaryIndexes(
-                    GlobalSecondaryIndex.builder()
-                        .indexName(WorkloadSchema.GLOBAL_INDEX)
-                        .keySchema(keys(WorkloadSchema.GLOBAL_HASH, WorkloadSchema.VALUE))
-                        .projection(p -> p.projectionType(ProjectionType.ALL))
-                        .build())
-                .localSecondaryIndexes(
-                    LocalSecondaryIndex.builder()
-                        .indexName(WorkloadSchema.LOCAL_INDEX)
-                        .keySchema(keys(hash, WorkloadSchema.LOCAL_RANGE))
-                        .projection(
-                            p ->
-                                p.projectionType(ProjectionType.INCLUDE)
-                                    .nonKeyAttributes(WorkloadSchema.VALUE))
-                        .build()));
+    sdk.createTable(r ->
+        r.tableName(name)
+            .billingMode(BillingMode.PAY_PER_REQUEST)
+            .attributeDefinitions(
+                attribute(hash, ScalarAttributeType.S),
+                attribute(range, ScalarAttributeType.S),
+                attribute(WorkloadSchema.VALUE, ScalarAttributeType.S),
+                attribute(WorkloadSchema.GLOBAL_HASH, ScalarAttributeType.S),
+                attribute(WorkloadSchema.LOCAL_RANGE, ScalarAttributeType.N))
+            .keySchema(keys(hash, range))
+            .globalSecondaryIndexes(
+                GlobalSecondaryIndex.builder()
+                    .indexName(WorkloadSchema.GLOBAL_INDEX)
+                    .keySchema(keys(WorkloadSchema.GLOBAL_HASH, WorkloadSchema.VALUE))
+                    .projection(p -> p.projectionType(ProjectionType.ALL))
+                    .build())
+            .localSecondaryIndexes(
+                LocalSecondaryIndex.builder()
+                    .indexName(WorkloadSchema.LOCAL_INDEX)
+                    .keySchema(keys(hash, WorkloadSchema.LOCAL_RANGE))
+                    .projection(p ->
+                        p.projectionType(ProjectionType.INCLUDE)
+                            .nonKeyAttributes(WorkloadSchema.VALUE))
+                    .build()));
     Duration pollInterval = Duration.ofMillis(50);
     try (var waiter =
         software.amazon.awssdk.services.dynamodb.waiters.DynamoDbWaiter.builder()
             .client(sdk)
-            .overrideConfiguration(
-                c ->
-                    c.waitTimeout(timeout)
-                        .maxAttempts((int) Math.max(1, timeout.dividedBy(pollInterval)))
-                        .backoffStrategyV2(BackoffStrategy.fixedDelayWithoutJitter(pollInterval)))
+            .overrideConfiguration(c ->
+                c.waitTimeout(timeout)
+                    .maxAttempts((int) Math.max(1, timeout.dividedBy(pollInterval)))
+                    .backoffStrategyV2(BackoffStrategy.fixedDelayWithoutJitter(pollInterval)))
             .build()) {
       waiter.waitUntilTableExists(r -> r.tableName(name));
     }

@@ -34,40 +34,37 @@ final class SdkWrites {
     Map<String, AttributeValue> returned;
     if (write.mutation() instanceof Mutation.Put put) {
       returned =
-          sdk.putItem(
-                  r ->
-                      r.tableName(table.name())
-                          .item(SdkItems.item(table, write.key(), put.image()))
-                          .conditionExpression(expressions.condition())
-                          .expressionAttributeNames(expressions.names())
-                          .expressionAttributeValues(expressions.values())
-                          .returnValues(returns)
-                          .returnValuesOnConditionCheckFailure(onFailure))
+          sdk.putItem(r ->
+                  r.tableName(table.name())
+                      .item(SdkItems.item(table, write.key(), put.image()))
+                      .conditionExpression(expressions.condition())
+                      .expressionAttributeNames(expressions.names())
+                      .expressionAttributeValues(expressions.values())
+                      .returnValues(returns)
+                      .returnValuesOnConditionCheckFailure(onFailure))
               .attributes();
     } else if (write.mutation() instanceof Mutation.Delete) {
       returned =
-          sdk.deleteItem(
-                  r ->
-                      r.tableName(table.name())
-                          .key(key)
-                          .conditionExpression(expressions.condition())
-                          .expressionAttributeNames(expressions.names())
-                          .expressionAttributeValues(expressions.values())
-                          .returnValues(returns)
-                          .returnValuesOnConditionCheckFailure(onFailure))
+          sdk.deleteItem(r ->
+                  r.tableName(table.name())
+                      .key(key)
+                      .conditionExpression(expressions.condition())
+                      .expressionAttributeNames(expressions.names())
+                      .expressionAttributeValues(expressions.values())
+                      .returnValues(returns)
+                      .returnValuesOnConditionCheckFailure(onFailure))
               .attributes();
     } else if (write.mutation() instanceof Mutation.Update) {
       returned =
-          sdk.updateItem(
-                  r ->
-                      r.tableName(table.name())
-                          .key(key)
-                          .updateExpression(expressions.update())
-                          .conditionExpression(expressions.condition())
-                          .expressionAttributeNames(expressions.names())
-                          .expressionAttributeValues(expressions.values())
-                          .returnValues(returns)
-                          .returnValuesOnConditionCheckFailure(onFailure))
+          sdk.updateItem(r ->
+                  r.tableName(table.name())
+                      .key(key)
+                      .updateExpression(expressions.update())
+                      .conditionExpression(expressions.condition())
+                      .expressionAttributeNames(expressions.names())
+                      .expressionAttributeValues(expressions.values())
+                      .returnValues(returns)
+                      .returnValuesOnConditionCheckFailure(onFailure))
               .attributes();
     } else {
       throw new IllegalArgumentException("A condition check requires a transaction: " + write);
@@ -95,42 +92,38 @@ final class SdkWrites {
     Map<String, AttributeValue> key = SdkItems.key(table, write.key());
     TransactWriteItem.Builder item = TransactWriteItem.builder();
     if (write.mutation() instanceof Mutation.Put put) {
-      item.put(
-          p ->
-              p.tableName(table.name())
-                  .item(SdkItems.item(table, write.key(), put.image()))
-                  .conditionExpression(expressions.condition())
-                  .expressionAttributeNames(expressions.names())
-                  .expressionAttributeValues(expressions.values())
-                  .returnValuesOnConditionCheckFailure(onFailure));
+      item.put(p ->
+          p.tableName(table.name())
+              .item(SdkItems.item(table, write.key(), put.image()))
+              .conditionExpression(expressions.condition())
+              .expressionAttributeNames(expressions.names())
+              .expressionAttributeValues(expressions.values())
+              .returnValuesOnConditionCheckFailure(onFailure));
     } else if (write.mutation() instanceof Mutation.Delete) {
-      item.delete(
-          d ->
-              d.tableName(table.name())
-                  .key(key)
-                  .conditionExpression(expressions.condition())
-                  .expressionAttributeNames(expressions.names())
-                  .expressionAttributeValues(expressions.values())
-                  .returnValuesOnConditionCheckFailure(onFailure));
+      item.delete(d ->
+          d.tableName(table.name())
+              .key(key)
+              .conditionExpression(expressions.condition())
+              .expressionAttributeNames(expressions.names())
+              .expressionAttributeValues(expressions.values())
+              .returnValuesOnConditionCheckFailure(onFailure));
     } else if (write.mutation() instanceof Mutation.Update) {
-      item.update(
-          u ->
-              u.tableName(table.name())
-                  .key(key)
-                  .updateExpression(expressions.update())
-                  .conditionExpression(expressions.condition())
-                  .expressionAttributeNames(expressions.names())
-                  .expressionAttributeValues(expressions.values())
-                  .returnValuesOnConditionCheckFailure(onFailure));
+      item.update(u ->
+          u.tableName(table.name())
+              .key(key)
+              .updateExpression(expressions.update())
+              .conditionExpression(expressions.condition())
+              .expressionAttributeNames(expressions.names())
+              .expressionAttributeValues(expressions.values())
+              .returnValuesOnConditionCheckFailure(onFailure));
     } else {
-      item.conditionCheck(
-          c ->
-              c.tableName(table.name())
-                  .key(key)
-                  .conditionExpression(expressions.condition())
-                  .expressionAttributeNames(expressions.names())
-                  .expressionAttributeValues(expressions.values())
-                  .returnValuesOnConditionCheckFailure(onFailure));
+      item.conditionCheck(c ->
+          c.tableName(table.name())
+              .key(key)
+              .conditionExpression(expressions.condition())
+              .expressionAttributeNames(expressions.names())
+              .expressionAttributeValues(expressions.values())
+              .returnValuesOnConditionCheckFailure(onFailure));
     }
     return item.build();
   }

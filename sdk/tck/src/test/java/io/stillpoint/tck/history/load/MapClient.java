@@ -70,13 +70,12 @@ final class MapClient implements Client {
   synchronized Dump dump(TableModel table) {
     long start = System.nanoTime();
     List<Map<String, String>> all = new ArrayList<>();
-    items.forEach(
-        (key, image) -> {
-          Map<String, String> item = new TreeMap<>(image.attributes());
-          item.put(table.hash(), key.hash());
-          item.put(table.range(), key.range());
-          all.add(item);
-        });
+    items.forEach((key, image) -> {
+      Map<String, String> item = new TreeMap<>(image.attributes());
+      item.put(table.hash(), key.hash());
+      item.put(table.range(), key.range());
+      all.add(item);
+    });
     Map<String, List<Map<String, String>>> indexes = new HashMap<>();
     for (IndexModel index : table.indexes()) {
       List<Map<String, String>> entries = new ArrayList<>();

@@ -95,16 +95,15 @@ class SimulatedHistoriesTest {
     List<Entry> second =
         run.entries.stream()
             .filter(e -> e.number() % 2 == 1)
-            .map(
-                e ->
-                    new Entry(
-                        "other",
-                        e.number(),
-                        e.thread(),
-                        e.operation(),
-                        e.invoked(),
-                        e.returned(),
-                        e.outcome()))
+            .map(e ->
+                new Entry(
+                    "other",
+                    e.number(),
+                    e.thread(),
+                    e.operation(),
+                    e.invoked(),
+                    e.returned(),
+                    e.outcome()))
             .toList();
     Path one = folder.resolve("one.jsonl");
     Path two = folder.resolve("two.jsonl");
