@@ -1,6 +1,6 @@
 # Build in a checkout or in the unpacked archive. See docs/operating/containers.md.
-FROM debian:bookworm-slim AS java
-RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven
+FROM debian:trixie-slim AS java
+RUN apt-get update && apt-get install -y --no-install-recommends openjdk-25-jdk-headless maven
 COPY bin/make-jre /usr/local/bin/
 RUN make-jre /opt/java
 
@@ -9,14 +9,15 @@ WORKDIR /source
 COPY . .
 RUN mkdir /opt/stillpoint && cp -R bin LICENSE NOTICE /opt/stillpoint \
  && if [ -f pom.xml ]; then \
-      mvn -ntp -B package -DskipTests -Dassembly.skipAssembly -P '!analysis' -pl runtime/launcher -am \
+      .ci/install-maven /opt/maven \
+      && /opt/maven/bin/mvn -ntp -B package -DskipTests -Dassembly.skipAssembly -P '!analysis' -pl runtime/launcher -am \
       && cp -R runtime/launcher/target/stillpoint/* runtime/launcher/src/main/dist/THIRD-PARTY.md /opt/stillpoint; \
     else \
       cp -R bundles lib THIRD-PARTY.md /opt/stillpoint; \
     fi \
  && chmod -R a+rX /opt/stillpoint
 
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/* \
  && groupadd --gid 10001 stillpoint \
  && useradd --uid 10001 --gid 10001 --no-create-home --home-dir /var/lib/stillpoint stillpoint \

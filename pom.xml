@@ -75,9 +75,10 @@
     <!-- Without C2 the code cache defaults to 48 MB, which tests that reload the engine exhaust. -->
     <!-- Bytecode is still verified in the servers that tests start as processes. -->
     <short.lived.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</short.lived.jvm>
-    <!-- Options that only newer JDKs need. The last profiles below set them. -->
-    <common.pool.jvm/>
-    <native.access.jvm/>
+    <!-- Tests block in the common pool, where two tasks that wait for each other would never both run on two processors. -->
+    <common.pool.jvm>-Djava.util.concurrent.ForkJoinPool.common.parallelism=32</common.pool.jvm>
+    <!-- Like bin/stillpoint: drivers load native libraries, and Felix and Netty use Unsafe. -->
+    <native.access.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</native.access.jvm>
     <argLine>${short.lived.jvm} ${common.pool.jvm} ${native.access.jvm}</argLine>
     <!-- Modules whose unit tests take only seconds use one JVM, because each must warm up. -->
     <unit.test.forks>4</unit.test.forks>
@@ -93,11 +94,11 @@
     <failsafe.useModulePath>false</failsafe.useModulePath>
     <!-- False in the modules that -Prelease publishes. -->
     <internal.module>true</internal.module>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
 
-    <bnd.version>7.4.0</bnd.version>
+    <bnd.version>7.5.0</bnd.version>
     <osgi.component.version>1.5.1</osgi.component.version>
     <felix.framework.version>7.0.5</felix.framework.version>
     <felix.scr.version>2.2.18</felix.scr.version>
@@ -109,55 +110,55 @@
     <osgi.util.promise.version>1.3.0</osgi.util.promise.version>
     <osgi.util.function.version>1.2.0</osgi.util.function.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <jline.version>3.30.16</jline.version>
-    <logback.version>1.6.8</logback.version>
-    <netty.version>4.2.21.Final</netty.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jline.version>4.7.1</jline.version>
+    <logback.version>1.6.10</logback.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <jackson.version>2.23.1</jackson.version>
     <event-ruler.version>2.1.0</event-ruler.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <uplot.version>1.6.30</uplot.version>
-    <selenium.version>4.53.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <nimbus.version>10.10</nimbus.version>
-    <sqlite.version>3.54.1.0</sqlite.version>
+    <nimbus.version>10.11.1</nimbus.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
-    <checker.qual.version>3.55.1</checker.qual.version>
+    <checker.qual.version>4.5.0</checker.qual.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <embedded.postgres.version>2.2.2</embedded.postgres.version>
-    <postgres.binaries.version>17.11.0</postgres.binaries.version>
+    <postgres.binaries.version>17.12.0</postgres.binaries.version>
     <!-- The profiles below choose other platforms. -->
     <postgres.platform>linux-amd64</postgres.platform>
     <!-- The tests that the postgres-16 and postgres-18 profiles run. -->
     <postgres.tests>io/stillpoint/postgres/**/*Test,io/stillpoint/tck/process/*Test,SchemaParityTest,PostgresSwapTest,TwoServersTest</postgres.tests>
     <postgres.its>Postgres*IT,OutageIT,KillPostgresIT,ServersIT</postgres.its>
-    <mongodb.driver.version>5.15.0</mongodb.driver.version>
-    <embedded.mongo.version>4.21.0</embedded.mongo.version>
+    <mongodb.driver.version>5.17.0</mongodb.driver.version>
+    <embedded.mongo.version>4.33.0</embedded.mongo.version>
     <cassandra.driver.version>4.19.4</cassandra.driver.version>
     <cassandra.server.version>5.0.9</cassandra.server.version>
-    <aircompressor.version>2.0.3</aircompressor.version>
-    <bucket4j.version>8.21.0</bucket4j.version>
+    <aircompressor.version>3.17</aircompressor.version>
+    <bucket4j.version>8.24.0</bucket4j.version>
     <fastcsv.version>4.4.0</fastcsv.version>
     <snakeyaml.version>2.7</snakeyaml.version>
-    <ion.version>1.12.1</ion.version>
+    <ion.version>1.12.3</ion.version>
     <tink.version>1.24.0</tink.version>
-    <awssdk.version>2.59.7</awssdk.version>
+    <awssdk.version>2.61.10</awssdk.version>
     <awssdk.v1.version>1.12.797</awssdk.v1.version>
-    <s3proxy.version>4.1.0</s3proxy.version>
+    <s3proxy.version>4.1.1</s3proxy.version>
     <pax.exam.version>4.14.0</pax.exam.version>
     <pax.url.version>3.0.2</pax.url.version>
     <junit.version>5.14.5</junit.version>
-    <rocksdb.version>9.8.4</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <archunit.version>1.5.1</archunit.version>
     <asm.version>9.11.1</asm.version>
     <jimfs.version>1.3.2</jimfs.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
     <jacoco.version>0.8.16</jacoco.version>
-    <errorprone.version>2.42.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <googlejavaformat.version>1.28.0</googlejavaformat.version>
+    <googlejavaformat.version>2.0.0</googlejavaformat.version>
   </properties>
 
   <dependencyManagement>
@@ -770,7 +771,7 @@
       </dependency>
       <dependency>
         <groupId>io.airlift</groupId>
-        <artifactId>aircompressor</artifactId>
+        <artifactId>aircompressor-v3</artifactId>
         <version>${aircompressor.version}</version>
       </dependency>
       <dependency>
@@ -891,12 +892,12 @@ engine.range: [0.1,1)
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -906,19 +907,18 @@ engine.range: [0.1,1)
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
-            <release>17</release>
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
             <!-- Applies to tests only. They stay on the class path, because fixtures and mutants share packages with main code. -->
@@ -932,7 +932,7 @@ engine.range: [0.1,1)
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- Tests mostly wait, so there are more forks than cores. Each fork starts its own PostgreSQL. -->
             <forkCount>${unit.test.forks}</forkCount>
@@ -951,7 +951,7 @@ engine.range: [0.1,1)
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <forkCount>${integration.test.forks}</forkCount>
             <includes>
@@ -974,12 +974,12 @@ engine.range: [0.1,1)
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <googleJavaFormat>
@@ -992,6 +992,29 @@ engine.range: [0.1,1)
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>${maven.compiler.release}</version>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- This project is built first, so the message opens the output of verify. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -1044,11 +1067,11 @@ engine.range: [0.1,1)
         </plugins>
       </build>
     </profile>
-    <!-- Static analysis and the format check run only on JDK 17. Error Prone 2.42.0 is the last release for it. -->
+    <!-- Static analysis and the format check. They use javac's internals, so a later JDK builds without them. -->
     <profile>
       <id>analysis</id>
       <activation>
-        <jdk>17</jdk>
+        <jdk>25</jdk>
       </activation>
       <build>
         <plugins>
@@ -1083,8 +1106,9 @@ engine.range: [0.1,1)
                   <compilerArgs combine.children="append">
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
+                    <!-- Long SQL reads better as a named constant, and no caller changes a returned collection. -->
                     <!-- The last three options name the fields and methods that frameworks fill in or call first. -->
-                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.osgi.service.component.annotations.Reference,org.osgi.service.component.annotations.Activate,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.Parameters -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepOpt:NullAway:KnownInitializers=io.netty.channel.ChannelHandlerAdapter.handlerAdded</arg>
+                    <arg>-Xplugin:ErrorProne -Xep:InlineFormatString:OFF -Xep:MixedMutabilityReturnType:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.osgi.service.component.annotations.Reference,org.osgi.service.component.annotations.Activate,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.Parameters -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepOpt:NullAway:KnownInitializers=io.netty.channel.ChannelHandlerAdapter.handlerAdded</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -1207,7 +1231,7 @@ engine.range: [0.1,1)
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -1242,7 +1266,7 @@ engine.range: [0.1,1)
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
-            <version>1.7.3</version>
+            <version>1.10.2</version>
             <configuration>
               <flattenMode>oss</flattenMode>
               <updatePomFile>true</updatePomFile>
@@ -1263,7 +1287,7 @@ engine.range: [0.1,1)
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-deploy-plugin</artifactId>
-            <version>3.1.4</version>
+            <version>3.2.0</version>
             <configuration>
               <!-- A failed build publishes nothing. -->
               <deployAtEnd>true</deployAtEnd>
@@ -1331,7 +1355,7 @@ engine.range: [0.1,1)
       <properties>
         <soak.only>none</soak.only>
         <full.only>none</full.only>
-        <postgres.binaries.version>16.15.0</postgres.binaries.version>
+        <postgres.binaries.version>16.16.0</postgres.binaries.version>
         <test>${postgres.tests}</test>
         <it.test>${postgres.its}</it.test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
@@ -1343,7 +1367,7 @@ engine.range: [0.1,1)
       <properties>
         <soak.only>none</soak.only>
         <full.only>none</full.only>
-        <postgres.binaries.version>18.6.0</postgres.binaries.version>
+        <postgres.binaries.version>18.7.0</postgres.binaries.version>
         <test>${postgres.tests}</test>
         <it.test>${postgres.its}</it.test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
@@ -1423,29 +1447,6 @@ engine.range: [0.1,1)
           </plugins>
         </pluginManagement>
       </build>
-    </profile>
-    <!--
-      Tests block in CompletableFuture's default executor. Since Java 25 that is the common pool however few processors there are, so two
-      tasks that wait for each other would never both run.
-    -->
-    <profile>
-      <id>larger-common-pool</id>
-      <activation>
-        <jdk>[18,)</jdk>
-      </activation>
-      <properties>
-        <common.pool.jvm>-Djava.util.concurrent.ForkJoinPool.common.parallelism=32</common.pool.jvm>
-      </properties>
-    </profile>
-    <!-- Like bin/stillpoint: drivers load native libraries, and Felix and Netty use Unsafe. -->
-    <profile>
-      <id>native-access</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <native.access.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</native.access.jvm>
-      </properties>
     </profile>
   </profiles>
 </project>

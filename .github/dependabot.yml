@@ -13,8 +13,9 @@ updates:
       console-scripts:
         patterns: ["org.mvnpm*", "org.webjars*"]
     ignore:
-      # Later versions do not run on JDK 17.
-      - dependency-name: com.google.errorprone:error_prone_core
+      # See "Version limits" in docs/decisions/dependencies.md.
+      - dependency-name: "org.junit*"
+        update-types: [version-update:semver-major]
   - package-ecosystem: npm
     directories: [/itests/scripts, /sdk/npm/test, /examples/lambda, /examples/tenants, /examples/vitest]
     schedule: {interval: monthly}

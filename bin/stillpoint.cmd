@@ -17,16 +17,15 @@ if not exist "%sp_java%" goto no_java
 
 rem Reading the release file avoids starting a JVM.
 set "sp_release=%sp_java%\..\..\release"
-set "sp_version=17"
+set "sp_version=25"
 if not exist "%sp_release%" goto choose_options
 for /f "usebackq tokens=1,2 delims==" %%a in ("%sp_release%") do if "%%a"=="JAVA_VERSION" set sp_version=%%b
 for /f "delims=.-" %%a in ("%sp_version:"=%") do set "sp_version=%%a"
-if %sp_version% LSS 17 goto no_java
+if %sp_version% LSS 25 goto no_java
 
 :choose_options
 rem Clients and development servers both favor a quick start.
-set "sp_flags=-XX:TieredStopAtLevel=1 -Dfile.encoding=UTF-8"
-if %sp_version% GEQ 24 set "sp_flags=%sp_flags% --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
+set "sp_flags=-XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
 
 rem STILLPOINT_JAVA_OPTS is only for a server. No server takes --data here, so the first argument tells.
 set "sp_first=%~1     "
@@ -45,5 +44,5 @@ echo stillpoint: the server's jars are missing. Unpack the archive again, or bui
 exit /b 1
 
 :no_java
-echo stillpoint: Stillpoint needs Java 17 or newer. Set JAVA_HOME to its folder. 1>&2
+echo stillpoint: Stillpoint needs Java 25 or newer. Set JAVA_HOME to its folder. 1>&2
 exit /b 2

@@ -29,8 +29,9 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           check-latest: true
+      - run: .ci/install-maven "$RUNNER_TEMP/maven" && echo "$RUNNER_TEMP/maven/bin" >>"$GITHUB_PATH"
       - name: Use GNU tar
         if: runner.os == 'macOS'
         run: brew install gnu-tar && echo "$(brew --prefix gnu-tar)/libexec/gnubin" >>"$GITHUB_PATH"

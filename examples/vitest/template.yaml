@@ -10,7 +10,7 @@ Resources:
   Ship:
     Type: AWS::Serverless::Function
     Properties:
-      Runtime: nodejs22.x
+      Runtime: nodejs26.x
       CodeUri: .
       Handler: ship.handler
       Environment:

@@ -1,9 +1,5 @@
 name: Provision
 description: Prepares an Ubuntu runner for .ci/run
-inputs:
-  java:
-    description: The JDK that runs the build
-    default: "17"
 runs:
   using: composite
   steps:
@@ -13,10 +9,15 @@ runs:
         distribution: temurin
         java-version: |
           17
-          ${{ inputs.java }}
+          25
         cache: maven
     - run: echo "JAVA17_HOME=$JAVA_HOME_17_X64" >>"$GITHUB_ENV"
       shell: bash
+    - run: .ci/install-maven "$RUNNER_TEMP/maven" && echo "$RUNNER_TEMP/maven/bin" >>"$GITHUB_PATH"
+      shell: bash
+    - uses: actions/setup-node@v6
+      with:
+        node-version: 26
     # The tests install MongoDB with micromamba.
     - uses: mamba-org/setup-micromamba@v2
       with:

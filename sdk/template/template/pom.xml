@@ -11,7 +11,7 @@
     <stillpoint.version>@stillpoint@</stillpoint.version>
     <surefire.useModulePath>false</surefire.useModulePath>
     <failsafe.useModulePath>false</failsafe.useModulePath>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -108,7 +108,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
+        <version>3.5.1</version>
         <configuration>
           <archive>
             <manifestFile>${project.build.outputDirectory}/META-INF/MANIFEST.MF</manifestFile>
@@ -118,12 +118,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <!-- The backend is compiled as a module, and its tests on the class path. -->
           <useModulePath>false</useModulePath>
@@ -132,17 +132,18 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- TCK tasks block on each other, so the common pool must be large even with few processors. -->
-          <argLine>-Djava.util.concurrent.ForkJoinPool.common.parallelism=32</argLine>
+          <!-- The TCK calls the C library to pause threads. -->
+          <argLine>-Djava.util.concurrent.ForkJoinPool.common.parallelism=32 --enable-native-access=ALL-UNNAMED</argLine>
         </configuration>
       </plugin>
       <!-- Lists the compile and runtime dependencies, including transitive ones, for bnd.bnd to embed. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <goals>
@@ -160,7 +161,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <systemPropertyVariables>
             <stillpoint.tck.bundle>${project.build.directory}/${project.build.finalName}.jar</stillpoint.tck.bundle>

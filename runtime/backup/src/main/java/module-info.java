@@ -3,7 +3,7 @@
 @SuppressWarnings("module") // The targets of qualified exports are compiled later.
 module io.stillpoint.backup {
   requires transitive io.stillpoint.engine;
-  requires aircompressor;
+  requires aircompressor.v3;
   requires com.amazon.ion;
   requires com.fasterxml.jackson.core;
   requires com.google.crypto.tink;

@@ -30,10 +30,8 @@ public final class ChildProcess {
   static List<String> command(String... arguments) {
     List<String> command = new ArrayList<>();
     command.add(ProcessHandle.current().info().command().orElse("java"));
-    if (Runtime.version().feature() >= 24) {
-      // Keep the JVM's native access warning out of the child's output.
-      command.add("--enable-native-access=ALL-UNNAMED");
-    }
+    // Keep the JVM's native access warning out of the child's output.
+    command.add("--enable-native-access=ALL-UNNAMED");
     command.addAll(
         List.of(
             "-XX:TieredStopAtLevel=1",

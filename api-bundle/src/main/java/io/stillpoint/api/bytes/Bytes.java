@@ -121,14 +121,7 @@ public final class Bytes implements Comparable<Bytes> {
 
   /** Returns these bytes in lowercase hexadecimal. */
   public String hex() {
-    // Signature checks call this three times per request, and Java 17's formatHex appends each
-    // character separately.
-    byte[] digits = new byte[2 * array.length];
-    for (int i = 0; i < array.length; i++) {
-      digits[2 * i] = (byte) HexFormat.of().toHighHexDigit(array[i]);
-      digits[2 * i + 1] = (byte) HexFormat.of().toLowHexDigit(array[i]);
-    }
-    return new String(digits, StandardCharsets.ISO_8859_1);
+    return HexFormat.of().formatHex(array);
   }
 
   @Override

@@ -39,7 +39,7 @@ final class SharedReads<K, V> {
   }
 
   private void start(K key, CompletableFuture<V> result) {
-    var unused =
+    var _ =
         reader
             .apply(key)
             .whenComplete((value, failure) -> {

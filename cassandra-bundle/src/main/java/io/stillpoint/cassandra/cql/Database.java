@@ -182,7 +182,7 @@ public final class Database implements AutoCloseable {
     List<CompletableFuture<BoundStatement>> parts =
         request.parts().stream().map(part -> bind(request.table(), part)).toList();
     return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
-        .thenApply(unused ->
+        .thenApply(_ ->
             BatchStatement.newInstance(BatchType.UNLOGGED)
                 .addAll(parts.stream().map(CompletableFuture::join).toList()));
   }

@@ -32,7 +32,7 @@ public final class KeyedLocks<K> {
         SharedLock shared =
             locks.compute(
                 key,
-                (unused, old) ->
+                (_, old) ->
                     old == null
                         ? new SharedLock(new ReentrantLock(true), 1)
                         : new SharedLock(old.lock(), old.users() + 1));
@@ -47,7 +47,7 @@ public final class KeyedLocks<K> {
       Thread.currentThread().interrupt();
       throw new TransientException("The call was interrupted.", e);
     } finally {
-      keys.subList(0, joined).forEach(key -> locks.compute(key, (unused, shared) -> leave(shared)));
+      keys.subList(0, joined).forEach(key -> locks.compute(key, (_, shared) -> leave(shared)));
     }
   }
 

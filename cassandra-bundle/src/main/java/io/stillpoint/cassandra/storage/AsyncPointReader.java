@@ -46,7 +46,7 @@ record AsyncPointReader(
     return read.handle(
             (cell, failure) -> !consistent && cell != null && definitions.isRecent(table))
         .thenCompose(trusted ->
-            trusted ? read : definitions.beginVerify(table, deadline).thenCompose(unused -> read))
+            trusted ? read : definitions.beginVerify(table, deadline).thenCompose(_ -> read))
         .thenApply(cell -> Collections.singletonList(StoredRow.decode(key, cell)));
   }
 

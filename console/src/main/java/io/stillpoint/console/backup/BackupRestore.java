@@ -170,7 +170,7 @@ public final class BackupRestore extends JobCommand {
     }
     if (!failures.isEmpty()) {
       throw CommandException.failedWithOutput(
-          output.render(group, unused -> lines.toString()),
+          output.render(group, _ -> lines.toString()),
           "The restore is incomplete. To finish it, repeat the command with --time %s.\n%s"
               .formatted(group.cut().time(), String.join("\n", failures)));
     }
@@ -181,7 +181,7 @@ public final class BackupRestore extends JobCommand {
               + String.join(", ", group.omitted())
               + ".");
     }
-    return output.render(group, unused -> lines.toString());
+    return output.render(group, _ -> lines.toString());
   }
 
   private RuntimeException wrongOperands() {

@@ -55,7 +55,7 @@ abstract class JobCommand extends ShellCommand {
     }
     // Scripts get the job and its ID, however soon it has ended.
     String state = job.finished() ? "has completed" : "is running";
-    return output.render(job, unused -> "Job " + id + " " + state + "; see job:list.");
+    return output.render(job, _ -> "Job " + id + " " + state + "; see job:list.");
   }
 
   /** Shows the progress of a job until it ends, unless the user does not wait. */

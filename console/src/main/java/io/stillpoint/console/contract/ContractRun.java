@@ -92,7 +92,7 @@ public final class ContractRun extends ShellCommand {
   /** The parser must not do this: compiling can take long, and parsing precedes authorization. */
   private void requireValidRows() {
     try {
-      Pattern unused = Pattern.compile(rows);
+      var _ = Pattern.compile(rows);
     } catch (PatternSyntaxException e) {
       throw usageError("Invalid value for option '--rows': " + e.getDescription());
     }

@@ -34,7 +34,7 @@ public final class HealthLog {
   @Activate
   public HealthLog(@Reference HealthMonitor monitor) {
     this.monitor = monitor;
-    Future<?> unused =
+    Future<?> _ =
         timer.scheduleWithFixedDelay(
             this::logChanges, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
   }

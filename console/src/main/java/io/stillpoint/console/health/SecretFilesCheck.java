@@ -46,7 +46,7 @@ public final class SecretFilesCheck implements HealthCheck {
           for (String reference : referencesIn(text)) {
             files++;
             try {
-              String unused = SecretReference.parse(key, reference).resolve();
+              var _ = SecretReference.parse(key, reference).resolve();
             } catch (IOException e) {
               log.add(unreadable(key, values, e));
             }

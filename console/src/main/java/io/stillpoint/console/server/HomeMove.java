@@ -47,7 +47,7 @@ public final class HomeMove extends ShellCommand {
     if (rollout.isEmpty()) {
       return moved + "Point home= or --database to it on any other servers.";
     }
-    String unused = new RolloutOption().follow(require(jobService), rollout.get());
+    var _ = new RolloutOption().follow(require(jobService), rollout.get());
     return moved
         + "Each server now owns its connection, in --database or else in a file that it writes to etc/.";
   }

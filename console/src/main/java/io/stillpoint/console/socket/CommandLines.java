@@ -75,30 +75,30 @@ final class CommandLines {
   }
 
   private static void validate(Token token) {
-    if (token instanceof Operator) {
-      if (Token.eq("&", token) || Token.eq("||", token)) {
-        throw CommandException.usageError(
-            "'"
-                + token
-                + "' is not supported. Separate commands with ';'. Execution stops at the first "
-                + "failure.");
+    switch (token) {
+      case Operator _ -> {
+        if (Token.eq("&", token) || Token.eq("||", token)) {
+          throw CommandException.usageError(
+              "'"
+                  + token
+                  + "' is not supported. Separate commands with ';'. Execution stops at the first "
+                  + "failure.");
+        }
       }
-    } else if (token instanceof Parser.Pipeline pipeline) {
-      throw unsupported(pipeline.tokens().get(1));
-    } else if (token instanceof Statement statement) {
-      if (!statement.redirections().isEmpty()) {
-        throw unsupported(statement.redirections().get(0));
+      case Parser.Pipeline pipeline -> throw unsupported(pipeline.tokens().get(1));
+      case Statement statement -> {
+        if (!statement.redirections().isEmpty()) {
+          throw unsupported(statement.redirections().get(0));
+        }
+        statement.tokens().forEach(CommandLines::validate);
       }
-      statement.tokens().forEach(CommandLines::validate);
-    } else if (token instanceof Parser.Sequence sequence) {
-      validate(sequence.program());
-    } else if (token instanceof Parser.Closure closure) {
-      validate(closure.program());
-    } else if (token instanceof Parser.Array array) {
-      array.list().forEach(CommandLines::validate);
-      array.map().values().forEach(CommandLines::validate);
-    } else {
-      validateString(token.toString());
+      case Parser.Sequence sequence -> validate(sequence.program());
+      case Parser.Closure closure -> validate(closure.program());
+      case Parser.Array array -> {
+        array.list().forEach(CommandLines::validate);
+        array.map().values().forEach(CommandLines::validate);
+      }
+      default -> validateString(token.toString());
     }
   }
 

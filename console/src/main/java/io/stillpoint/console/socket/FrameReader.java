@@ -6,12 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the client's frames, which the package documentation describes. Not thread-safe.
- *
- * <p>Uses the channel directly because Java 17's channel streams share one lock for both
- * directions, so a blocked reader would block all writers.
- */
+/** Reads the client's frames, which the package documentation describes. Not thread-safe. */
 final class FrameReader {
   static final byte COMMAND = 'C';
   static final int MAX_COMMAND_BYTES = 1 << 20;

@@ -37,6 +37,6 @@ record ResponseStream(Channel channel) implements WritableByteChannel {
 
   @Override
   public void close() {
-    var unused = channel.close();
+    var _ = channel.close();
   }
 }

@@ -1,9 +1,9 @@
 package io.stillpoint.bench;
 
 import static io.stillpoint.bench.load.Json.json;
-import static io.stillpoint.bench.load.Json.values;
 
 import io.stillpoint.bench.load.BenchTable;
+import io.stillpoint.bench.load.Json;
 import io.stillpoint.bench.load.Load;
 import io.stillpoint.bench.load.TableStream;
 import io.stillpoint.bench.load.Wrk;
@@ -115,7 +115,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
     setStream(true);
     // One request at a time, because cold JVMs could not keep up with the rate.
     for (int number = 0; number < WARM_UP_PUTS; number++) {
-      String unused = client.call("PutItem", timedPut(number));
+      var _ = client.call("PutItem", timedPut(number));
     }
     timeEmptyPolls();
     List<Double> lags = new ArrayList<>();
@@ -160,7 +160,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
     List<Long> nanos = new ArrayList<>();
     while (nanos.size() < POLLS_PER_PAUSE) {
       long start = System.nanoTime();
-      String unused = client.call(STREAMS + "GetRecords", request);
+      var _ = client.call(STREAMS + "GetRecords", request);
       nanos.add(System.nanoTime() - start);
     }
     return nanos;
@@ -168,7 +168,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
 
   void setStream(boolean enabled) throws Exception {
     if (describe().contains("StreamEnabled") != enabled) {
-      String unused =
+      var _ =
           client.call(
               "UpdateTable",
               json(
@@ -230,7 +230,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
           .map(match -> Long.valueOf(match.group(1)))
           .filter(sent -> sent - start > 0)
           .forEach(sent -> nanos.add(received - sent));
-      iterator = values("NextShardIterator", page).get(0);
+      iterator = Json.values("NextShardIterator", page).get(0);
       TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
     }
     return nanos;
@@ -244,7 +244,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
     Instant end = Instant.now().plusSeconds(11);
     while (Instant.now().isBefore(end)) {
       for (String time :
-          values(
+          Json.values(
               "LatestRestorableDateTime",
               client.call("DescribeContinuousBackups", json("{'TableName':'bench'}")))) {
         latest = Double.parseDouble(time);

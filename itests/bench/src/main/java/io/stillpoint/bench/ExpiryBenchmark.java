@@ -47,7 +47,7 @@ final class ExpiryBenchmark {
       try (ServerProcess server = ServerProcess.startOn(folder, JAVA_OPTIONS)) {
         BenchTable.requireItem(server.client(), 0, 0);
         long start = System.nanoTime();
-        String unused =
+        var _ =
             server
                 .client()
                 .call(

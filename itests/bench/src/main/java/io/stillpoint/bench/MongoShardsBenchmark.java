@@ -127,7 +127,7 @@ final class MongoShardsBenchmark {
     double requests = (double) result.succeeded();
     LongSummaryStatistics onShards = since(shardsBefore, shards);
     double busiest = onShards.getMax() / requests;
-    double ratio = busiest / withOneShard.computeIfAbsent(operation, unused -> busiest);
+    double ratio = busiest / withOneShard.computeIfAbsent(operation, _ -> busiest);
     report.line(
         "%d shards, %-11s busiest shard %5.0f (%.2f), all shards %5.0f, routers %5.0f, server %5.0f; %.0f/s, %d failed",
         shards.size(),

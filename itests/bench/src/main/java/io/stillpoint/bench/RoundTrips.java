@@ -1,9 +1,9 @@
 package io.stillpoint.bench;
 
 import static io.stillpoint.bench.load.Json.json;
-import static io.stillpoint.bench.load.Json.values;
 
 import io.stillpoint.bench.load.BenchTable;
+import io.stillpoint.bench.load.Json;
 import io.stillpoint.bench.load.Load;
 import io.stillpoint.bench.load.ProductionTable;
 import io.stillpoint.bench.load.TableStream;
@@ -114,10 +114,10 @@ record RoundTrips(Report report, Backend backend, ProductionTable table, Duratio
               "GetRecords with a backlog",
               () -> {
                 String page = stream.read(iterators.get(0), PAGE_RECORDS);
-                if (values("eventID", page).isEmpty()) {
+                if (Json.values("eventID", page).isEmpty()) {
                   throw new IOException("GetRecords found no backlog: " + page);
                 }
-                return iterators.set(0, values("NextShardIterator", page).get(0));
+                return iterators.set(0, Json.values("NextShardIterator", page).get(0));
               });
       writer.throwIfFailed();
       evaluate("GetRecords with a backlog", trips, 3);

@@ -44,7 +44,7 @@ record SharingBenchmark(Report report, Backend backend, ServerProcess server, Du
 
   private void scansAndNeighbor() throws Exception {
     BenchTable.load(server.client(), PARTITIONS);
-    String unused =
+    var _ =
         server
             .client()
             .call("PutItem", "{\"TableName\":\"indexed\",\"Item\":{" + BenchTable.key(0, 0) + "}}");
@@ -129,7 +129,7 @@ record SharingBenchmark(Report report, Backend backend, ServerProcess server, Du
     }
     if (operation.equals("scan")) {
       // Lets the scans that wrk has abandoned finish before the next run.
-      String unused = server.client().call("Scan", "{\"TableName\":\"bench\"}");
+      var _ = server.client().call("Scan", "{\"TableName\":\"bench\"}");
     }
     return result;
   }

@@ -1,7 +1,6 @@
 package io.stillpoint.bench;
 
-import static io.stillpoint.bench.load.Json.values;
-
+import io.stillpoint.bench.load.Json;
 import io.stillpoint.bench.load.Load;
 import io.stillpoint.bench.load.ProductionTable;
 import io.stillpoint.bench.load.SlowBackup;
@@ -53,7 +52,7 @@ record StorageCosts(
       long before = counters.blocksRead();
       String page = stream.read(iterator, 1_000);
       blocks.add(counters.blocksRead() - before);
-      if (!values("eventID", page).isEmpty()) {
+      if (!Json.values("eventID", page).isEmpty()) {
         throw new IOException("GetRecords found records after the latest position");
       }
     }

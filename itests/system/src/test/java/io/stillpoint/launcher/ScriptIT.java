@@ -48,15 +48,15 @@ class ScriptIT {
 
   @Test
   void detectsOldJavaFromReleaseFile() throws Exception {
-    Path java = folder.resolve("java11");
+    Path java = folder.resolve("java21");
     program(java.resolve("bin/java"), "echo 'started the old Java' >&2", "exit 9");
-    Files.writeString(java.resolve("release"), "IMPLEMENTOR=\"X\"\nJAVA_VERSION=\"11.0.22\"\n");
+    Files.writeString(java.resolve("release"), "IMPLEMENTOR=\"X\"\nJAVA_VERSION=\"21.0.8\"\n");
     stillpoint.environment("JAVA_HOME", java.toString());
 
     assertFails(
         stillpoint.start("--data", "d"),
         2,
-        "Java 11 found; Stillpoint needs 17 or newer. Set JAVA_HOME.");
+        "Java 21 found; Stillpoint needs 25 or newer. Set JAVA_HOME.");
   }
 
   @Test
@@ -68,7 +68,7 @@ class ScriptIT {
     assertFails(
         stillpoint.start("--data", "d"),
         2,
-        "Java 8 found; Stillpoint needs 17 or newer. Set JAVA_HOME.");
+        "Java 8 found; Stillpoint needs 25 or newer. Set JAVA_HOME.");
   }
 
   /** With bare line feeds, cmd.exe misses labels. Wine does not. */
@@ -86,7 +86,7 @@ class ScriptIT {
     assertFails(
         stillpoint.start("--data", "d"),
         2,
-        "JAVA_HOME is " + tools + ", which has no bin/java. Stillpoint needs Java 17 or newer.");
+        "JAVA_HOME is " + tools + ", which has no bin/java. Stillpoint needs Java 25 or newer.");
   }
 
   /** Creates an unbuilt project whose mvn is the given shell script. */

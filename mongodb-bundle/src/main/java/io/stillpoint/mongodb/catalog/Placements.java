@@ -36,8 +36,7 @@ final class Placements {
     }
     Cached cached =
         byCollection.computeIfAbsent(
-            record.collection(),
-            unused -> new Cached(Placement.UNKNOWN, Deadline.after(Duration.ZERO)));
+            record.collection(), _ -> new Cached(Placement.UNKNOWN, Deadline.after(Duration.ZERO)));
     if (cached.refresh().hasPassed()) {
       Cached renewed = new Cached(cached.placement(), Deadline.after(MAX_AGE));
       if (byCollection.replace(record.collection(), cached, renewed)) {

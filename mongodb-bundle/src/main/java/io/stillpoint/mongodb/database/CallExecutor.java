@@ -43,7 +43,7 @@ public final class CallExecutor implements Executor, AutoCloseable {
     workers =
         Executors.newCachedThreadPool(Threads.numberedFactory("stillpoint-mongodb-" + instance));
     timer = Threads.scheduler("stillpoint-mongodb-deadlines-" + instance, 1);
-    Future<?> unused =
+    Future<?> _ =
         timer.scheduleWithFixedDelay(
             this::expireOverdue,
             EXPIRY_INTERVAL_MILLIS,

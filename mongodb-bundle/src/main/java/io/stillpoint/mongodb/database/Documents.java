@@ -28,20 +28,15 @@ public final class Documents {
   }
 
   private static BsonValue toBson(Object value) {
-    if (value instanceof BsonValue bson) {
-      return bson;
-    } else if (value instanceof String text) {
-      return new BsonString(text);
-    } else if (value instanceof Integer number) {
-      return new BsonInt32(number);
-    } else if (value instanceof Long number) {
-      return new BsonInt64(number);
-    } else if (value instanceof Boolean flag) {
-      return BsonBoolean.valueOf(flag);
-    } else if (value instanceof byte[] bytes) {
-      return new BsonBinary(bytes);
-    }
-    return new BsonArray(((Collection<?>) value).stream().map(Documents::toBson).toList());
+    return switch (value) {
+      case BsonValue bson -> bson;
+      case String text -> new BsonString(text);
+      case Integer number -> new BsonInt32(number);
+      case Long number -> new BsonInt64(number);
+      case Boolean flag -> BsonBoolean.valueOf(flag);
+      case byte[] bytes -> new BsonBinary(bytes);
+      default -> new BsonArray(((Collection<?>) value).stream().map(Documents::toBson).toList());
+    };
   }
 
   /** Returns a document's {@code _id}, which must be a string. */

@@ -88,7 +88,7 @@ final class CatalogSteps {
 
   /** Marks the table LIVE once its relations exist. */
   static Void endCreation(Session session, StoredTable created) throws SQLException {
-    boolean unused = transition(session, created, TableState.LIVE);
+    var _ = transition(session, created, TableState.LIVE);
     return null;
   }
 

@@ -42,7 +42,7 @@ final class LeaseRenewer implements AutoCloseable {
     timer = Threads.scheduler(name, 1);
     senders = Executors.newCachedThreadPool(Threads.factory(name + "-send"));
     long tick = interval.toMillis() / 4;
-    var unused =
+    var _ =
         timer.scheduleWithFixedDelay(
             () -> renewals.forEach(Renewal::sendIfDue), tick, tick, TimeUnit.MILLISECONDS);
   }

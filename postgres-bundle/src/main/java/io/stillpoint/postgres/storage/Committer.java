@@ -282,7 +282,7 @@ final class Committer {
       return;
     }
     if (lockWaiters.tryAcquire()) {
-      var unused =
+      var _ =
           Stages.call(() ->
                   CompletableFuture.runAsync(
                       () -> write(List.of(pending), pending.waitingMode()), executor))

@@ -75,7 +75,7 @@ final class GroupStatement {
         && !change.wantOld()
         && (change.kind() == Change.Kind.PUT
             || (change.kind() == Change.Kind.DELETE
-                && change.expectation() != Expectation.absent()));
+                && !change.expectation().equals(Expectation.absent())));
   }
 
   /**
@@ -94,10 +94,10 @@ final class GroupStatement {
     if (change.kind() == Change.Kind.DELETE) {
       return Operation.DELETE;
     }
-    if (change.expectation() == Expectation.any()) {
+    if (change.expectation().equals(Expectation.any())) {
       return Operation.UPSERT;
     }
-    return change.expectation() == Expectation.absent() ? Operation.INSERT : Operation.UPDATE;
+    return change.expectation().equals(Expectation.absent()) ? Operation.INSERT : Operation.UPDATE;
   }
 
   /** Runs the statement and returns the outcomes of the batches that it did not skip. */

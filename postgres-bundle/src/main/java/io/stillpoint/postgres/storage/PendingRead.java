@@ -38,7 +38,7 @@ record PendingRead<Q, R>(
 
   /** Runs the read outside its group. */
   void runAlone(BlockingCalls calls, Supplier<R> read) {
-    var unused =
+    var _ =
         calls
             .submit(deadline, read)
             .whenComplete((value, failure) -> {

@@ -233,7 +233,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
 
   /** Fails on the caller's thread if the instance is not connected, to avoid a needless handoff. */
   private void requireServing() {
-    Databases unused = current.get();
+    var _ = current.get();
   }
 
   @Override

@@ -37,7 +37,7 @@ record RowChange(Change change, WriteId writeId, Relation relation, StoredKey ke
 
   /** Returns whether the batch's outcome depends on the current entry. */
   boolean readsEntry() {
-    return change.wantOld() || change.expectation() != Expectation.any();
+    return change.wantOld() || !change.expectation().equals(Expectation.any());
   }
 
   /**

@@ -11,9 +11,9 @@ import org.osgi.framework.FrameworkUtil;
  * Loads shared classes eagerly to avoid a class loader leak.
  *
  * <p>When two threads race to load a class, Felix 7.0.5 retains the losing thread in {@code
- * BundleClassLoader.m_classLocks}. Since Java 21, a terminated thread still references its task.
- * The loaders of the API and format bundles outlive updates of the engine and backends, so they
- * would keep their old classes in memory.
+ * BundleClassLoader.m_classLocks}. A terminated thread still references its task. The loaders of
+ * the API and format bundles outlive updates of the engine and backends, so they would keep their
+ * old classes in memory.
  */
 final class ClassPreloader {
   private ClassPreloader() {}

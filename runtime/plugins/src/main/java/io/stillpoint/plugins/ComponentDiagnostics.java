@@ -30,21 +30,24 @@ final class ComponentDiagnostics {
   static List<String> problems(ComponentConfigurationDTO component) {
     String name = component.description.name;
     List<String> problems = new ArrayList<>();
-    if (component.state == ComponentConfigurationDTO.UNSATISFIED_CONFIGURATION) {
-      problems.add("The component " + name + " has no configuration.");
-    } else if (component.state == ComponentConfigurationDTO.UNSATISFIED_REFERENCE) {
-      for (UnsatisfiedReferenceDTO reference : component.unsatisfiedReferences) {
-        problems.add(
-            "The component "
-                + name
-                + " waits for a service for its reference '"
-                + reference.name
-                + "'"
-                + (reference.target == null ? "." : ", target " + reference.target + "."));
+    switch (component.state) {
+      case ComponentConfigurationDTO.UNSATISFIED_CONFIGURATION ->
+          problems.add("The component " + name + " has no configuration.");
+      case ComponentConfigurationDTO.UNSATISFIED_REFERENCE -> {
+        for (UnsatisfiedReferenceDTO reference : component.unsatisfiedReferences) {
+          problems.add(
+              "The component "
+                  + name
+                  + " waits for a service for its reference '"
+                  + reference.name
+                  + "'"
+                  + (reference.target == null ? "." : ", target " + reference.target + "."));
+        }
       }
-    } else if (component.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
-      // The full stack trace is in the log.
-      problems.add("The component " + name + " failed: " + rootCause(component.failure));
+      case ComponentConfigurationDTO.FAILED_ACTIVATION ->
+          // The full stack trace is in the log.
+          problems.add("The component " + name + " failed: " + rootCause(component.failure));
+      default -> {}
     }
     return problems;
   }
@@ -53,7 +56,7 @@ final class ComponentDiagnostics {
   static Optional<String> linkageProblem(Bundle bundle, ComponentDescriptionDTO component) {
     try {
       // Resolves the types that the class refers to, without running its code.
-      var unused = bundle.loadClass(component.implementationClass).getDeclaredMethods();
+      var _ = bundle.loadClass(component.implementationClass).getDeclaredMethods();
       return Optional.empty();
     } catch (ClassNotFoundException | LinkageError e) {
       StringWriter trace = new StringWriter();

@@ -38,7 +38,7 @@ public record ConfigurationEvents(BundleContext context, ConfigurationAdmin admi
           };
       ServiceRegistration<?> registration =
           context.registerService(ConfigurationListener.class, listener, null);
-      var unused = result.whenComplete((value, failure) -> registration.unregister());
+      var _ = result.whenComplete((value, failure) -> registration.unregister());
       empty.delete();
       return result;
     } catch (IOException e) {

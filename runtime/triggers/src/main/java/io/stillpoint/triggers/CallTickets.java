@@ -31,7 +31,7 @@ final class CallTickets {
   Ticket request(String url, Runnable onGrant) {
     Ticket ticket = new Ticket(url, onGrant);
     synchronized (this) {
-      queues.computeIfAbsent(url, unused -> new ArrayList<>()).add(ticket);
+      queues.computeIfAbsent(url, _ -> new ArrayList<>()).add(ticket);
     }
     grant(url).forEach(Runnable::run);
     return ticket;

@@ -51,8 +51,7 @@ public final class HttpFunctionTransport implements FunctionTransport {
       throws IOException, TimeoutException, InterruptedException {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     Consumer<Optional<byte[]>> collector =
-        part ->
-            part.filter(unused -> body.size() <= MAX_RESPONSE_BYTES).ifPresent(body::writeBytes);
+        part -> part.filter(_ -> body.size() <= MAX_RESPONSE_BYTES).ifPresent(body::writeBytes);
     Future<HttpResponse<Void>> pending =
         client()
             .sendAsync(

@@ -152,7 +152,7 @@ final class Invocation implements AutoCloseable {
     if (!(stage instanceof Sent sent)) {
       ticket.close();
     } else if (sent.reply().isDone() || limited) {
-      var unused = sent.reply().thenRun(ticket::close);
+      var _ = sent.reply().thenRun(ticket::close);
     } else {
       sent.thread().cancel(true);
       ticket.close();

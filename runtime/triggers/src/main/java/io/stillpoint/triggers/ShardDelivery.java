@@ -222,16 +222,14 @@ final class ShardDelivery implements AutoCloseable {
       return;
     }
     dropReadAhead();
-    if (outcome instanceof Outcome.Failed failed) {
-      onFunctionError(event, failed);
-    } else if (outcome instanceof Outcome.TimedOut timedOut) {
-      onFunctionError(event, new Outcome.Failed(0, timedOut.reason()));
-    } else if (outcome instanceof Outcome.Unreachable unreachable) {
-      retry("Cannot reach the function: " + unreachable.reason() + ".");
-    } else if (outcome instanceof Outcome.Dropped dropped) {
-      retry("Cannot reach the function: " + dropped.reason() + ".");
-    } else {
-      retry("This server was too slow to send an event, and reads it again.");
+    switch (outcome) {
+      case Outcome.Failed failed -> onFunctionError(event, failed);
+      case Outcome.TimedOut timedOut ->
+          onFunctionError(event, new Outcome.Failed(0, timedOut.reason()));
+      case Outcome.Unreachable unreachable ->
+          retry("Cannot reach the function: " + unreachable.reason() + ".");
+      case Outcome.Dropped dropped -> retry("Cannot reach the function: " + dropped.reason() + ".");
+      default -> retry("This server was too slow to send an event, and reads it again.");
     }
   }
 

@@ -130,11 +130,9 @@ final class ServerProcess implements AutoCloseable {
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=96m"));
     command.addAll(List.of("-Xms64m", "-XX:+ExitOnOutOfMemoryError", "-XX:-UsePerfData"));
     command.add("-Djava.io.tmpdir=" + folder);
-    command.add("-Dfile.encoding=UTF-8");
-    if (Runtime.version().feature() >= 24) {
-      command.add("--enable-native-access=ALL-UNNAMED");
-      command.add("--sun-misc-unsafe-memory-access=allow");
-    }
+    command.addAll(List.of("-Dstdout.encoding=UTF-8", "-Dstderr.encoding=UTF-8"));
+    command.add("--enable-native-access=ALL-UNNAMED");
+    command.add("--sun-misc-unsafe-memory-access=allow");
     command.addAll(List.of("-cp", "lib/*", "io.stillpoint.launcher.ChildServer"));
     return command;
   }

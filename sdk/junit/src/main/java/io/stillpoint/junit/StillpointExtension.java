@@ -89,11 +89,11 @@ final class StillpointExtension
         context
             .getRoot()
             .getStore(SERVERS)
-            .getOrComputeIfAbsent(ServerPool.class, unused -> new ServerPool(), ServerPool.class);
+            .getOrComputeIfAbsent(ServerPool.class, _ -> new ServerPool(), ServerPool.class);
     URI endpoint =
         context
             .getStore(SERVERS)
-            .getOrComputeIfAbsent(owner, unused -> pool.lease(), ServerPool.Lease.class)
+            .getOrComputeIfAbsent(owner, _ -> pool.lease(), ServerPool.Lease.class)
             .endpoint(seed);
     return type == URI.class ? endpoint : endpoint.toString();
   }

@@ -209,16 +209,16 @@ class WindowsIT {
   void prefersOwnJavaToJavaHomeAndThatToPath() throws Exception {
     Path old = Files.createDirectories(folder.resolve("old java/bin")).getParent();
     Files.createFile(old.resolve("bin/java.exe"));
-    Files.writeString(old.resolve("release"), "JAVA_VERSION=\"11.0.22\"\r\n");
+    Files.writeString(old.resolve("release"), "JAVA_VERSION=\"21.0.8\"\r\n");
     String path = "set PATH=" + Wine.path(Wine.JDK.resolve("bin"));
     String oldHome = "set JAVA_HOME=" + Wine.path(old);
     String version = STILLPOINT + "--version";
 
-    assertContains("needs Java 17", wine.batch(version).awaitExit(2));
-    assertContains("on Java 17", wine.batch(path, version).awaitExit(0));
-    assertContains("needs Java 17", wine.batch(path, oldHome, version).awaitExit(2));
+    assertContains("needs Java 25", wine.batch(version).awaitExit(2));
+    assertContains("on Java 25", wine.batch(path, version).awaitExit(0));
+    assertContains("needs Java 25", wine.batch(path, oldHome, version).awaitExit(2));
     Path own = Files.createSymbolicLink(folder.resolve(INSTALLATION + "/jre"), Wine.JDK);
-    assertContains("on Java 17", wine.batch(oldHome, version).awaitExit(0));
+    assertContains("on Java 25", wine.batch(oldHome, version).awaitExit(0));
     Files.delete(own);
   }
 

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 /** A fresh Windows under Wine, with conda-forge's JDK for Windows. */
 final class Wine {
   private static final Path ENVIRONMENT =
-      Path.of(System.getProperty("user.home"), ".cache/stillpoint/windows-jdk-17");
+      Path.of(System.getProperty("user.home"), ".cache/stillpoint/windows-jdk-25");
   static final Path JDK = ENVIRONMENT.resolve("Library/lib/jvm");
 
   private static final long TIMEOUT_MINUTES = 5;
@@ -62,7 +62,7 @@ final class Wine {
               "--no-deps",
               "--override-channels",
               "--channel=conda-forge",
-              "openjdk=17")
+              "openjdk=25")
           .awaitExit(0);
     }
     Files.createDirectory(temporaryFolder());

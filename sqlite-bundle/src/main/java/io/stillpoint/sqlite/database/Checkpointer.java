@@ -72,7 +72,7 @@ final class Checkpointer implements AutoCloseable {
     boolean large = passive(connection).isLarge();
     if (large) {
       // A second, shorter pass copies what was written during the first.
-      Progress unused = passive(connection);
+      var _ = passive(connection);
     }
     if (large || fileBytes > RETAINED_BYTES) {
       writer.requestCheckpoint(() -> Math.max(RETAINED_BYTES, logBytes() - TRUNCATE_STEP_BYTES));

@@ -302,7 +302,7 @@ public final class Database {
     }
     // A reader parses the whole schema after each change, and may never catch up.
     // The unused reader keeps the database from being closed meanwhile.
-    return readers.read(unused -> readOnWriter(query, deadline), deadline);
+    return readers.read(_ -> readOnWriter(query, deadline), deadline);
   }
 
   private <T> T readOnWriter(Query<T> query, Deadline deadline) throws SQLException {
@@ -414,7 +414,7 @@ public final class Database {
     rangeThreads.close();
     writer.abort(reason);
     try {
-      var unused =
+      var _ =
           housekeeping.schedule(
               () -> {
                 if (!writer.awaitTermination(Duration.ZERO)) {
@@ -466,7 +466,7 @@ public final class Database {
     announceRescue(onRescue);
     while (!awaitCalls()) {
       // Ignore interrupts: closing a native handle that is in use is unsafe.
-      boolean unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     }
     if (onDisk == null) {
       // The database is in memory, and the reader pool has closed its only connection.

@@ -199,7 +199,7 @@ final class FileMonitor {
   private String save(Connection connection, String content, String fallbackAdvice) {
     Path saved = unusedRescuePath();
     try {
-      long unused = CopyFile.write(saved, part -> CopyFile.vacuumInto(connection, part));
+      long _ = CopyFile.write(saved, part -> CopyFile.vacuumInto(connection, part));
       return describeLoss()
           + ". "
           + content

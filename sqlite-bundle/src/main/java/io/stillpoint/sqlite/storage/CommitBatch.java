@@ -79,7 +79,7 @@ final class CommitBatch implements Database.Operation<CommitOutcome> {
       Map<Integer, Entry> old,
       Map<Integer, CommitOutcome.Current> failed)
       throws SQLException {
-    boolean conditional = change.expectation() != Expectation.any();
+    boolean conditional = !change.expectation().equals(Expectation.any());
     if (change.wantOld()) {
       Entry current = read(connection, change);
       if (!change.expectation().isMetBy(current)) {

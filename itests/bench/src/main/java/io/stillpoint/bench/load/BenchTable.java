@@ -40,7 +40,7 @@ public final class BenchTable {
 
   /** Creates the table and waits until it is ACTIVE. */
   public static void createTable(Client client) throws IOException, InterruptedException {
-    String unused = client.call("CreateTable", DEFINITION);
+    var _ = client.call("CreateTable", DEFINITION);
     awaitActive(client, "bench");
   }
 
@@ -54,7 +54,7 @@ public final class BenchTable {
 
   static void createIndexedTable(Client client, String table)
       throws IOException, InterruptedException {
-    String unused =
+    var _ =
         client.call(
             "CreateTable",
             """
@@ -76,7 +76,7 @@ public final class BenchTable {
   /** Creates a table with the key {@code pk} and the vector index {@code near}. */
   public static void createVectorTable(Client client, String table, int dimensions)
       throws IOException, InterruptedException {
-    String unused =
+    var _ =
         client.call(
             "CreateTable",
             """
@@ -155,7 +155,7 @@ public final class BenchTable {
 
   public static void put(Client client, int partition, int sort)
       throws IOException, InterruptedException {
-    String unused = client.call("PutItem", putRequest(partition, sort));
+    var _ = client.call("PutItem", putRequest(partition, sort));
   }
 
   /** Returns the JSON body of a PutItem request. */

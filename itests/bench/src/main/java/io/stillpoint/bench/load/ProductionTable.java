@@ -1,7 +1,6 @@
 package io.stillpoint.bench.load;
 
 import static io.stillpoint.bench.load.Json.json;
-import static io.stillpoint.bench.load.Json.values;
 
 import io.stillpoint.bench.server.Await;
 import io.stillpoint.bench.server.Client;
@@ -129,7 +128,7 @@ public record ProductionTable(Client client, String name) {
       }
       String response =
           connection.call("BatchWriteItem", json("{'RequestItems':{'%s':[%s]}}", name, puts));
-      return BATCH_ITEMS - values("PutRequest", response).size();
+      return BATCH_ITEMS - Json.values("PutRequest", response).size();
     };
   }
 
@@ -163,7 +162,7 @@ public record ProductionTable(Client client, String name) {
 
   public long countItems() throws IOException, InterruptedException {
     return scan(json("'Select':'COUNT'")).stream()
-        .mapToLong(page -> Long.parseLong(values("Count", page).get(0)))
+        .mapToLong(page -> Long.parseLong(Json.values("Count", page).get(0)))
         .sum();
   }
 
@@ -173,7 +172,7 @@ public record ProductionTable(Client client, String name) {
     Await.until(
         "the archive has caught up",
         () ->
-            values("LatestRestorableDateTime", describe("DescribeContinuousBackups")).stream()
+            Json.values("LatestRestorableDateTime", describe("DescribeContinuousBackups")).stream()
                 .anyMatch(time -> Double.parseDouble(time) >= now));
   }
 

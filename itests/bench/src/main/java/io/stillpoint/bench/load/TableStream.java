@@ -1,7 +1,6 @@
 package io.stillpoint.bench.load;
 
 import static io.stillpoint.bench.load.Json.json;
-import static io.stillpoint.bench.load.Json.values;
 
 import io.stillpoint.bench.server.Client;
 import java.io.IOException;
@@ -15,15 +14,17 @@ public record TableStream(Client client, String table) {
   /** Returns an iterator for each shard, of a type such as {@code LATEST}. */
   public List<String> iterators(String type) throws IOException, InterruptedException {
     String arn =
-        values("LatestStreamArn", client.call("DescribeTable", json("{'TableName':'%s'}", table)))
+        Json.values(
+                "LatestStreamArn", client.call("DescribeTable", json("{'TableName':'%s'}", table)))
             .get(0);
     List<String> iterators = new ArrayList<>();
     for (String shard :
-        values(
+        Json.values(
             "ShardId", client.call(STREAMS + "DescribeStream", json("{'StreamArn':'%s'}", arn)))) {
       String request =
           json("{'StreamArn':'%s','ShardId':'%s','ShardIteratorType':'%s'}", arn, shard, type);
-      iterators.addAll(values("ShardIterator", client.call(STREAMS + "GetShardIterator", request)));
+      iterators.addAll(
+          Json.values("ShardIterator", client.call(STREAMS + "GetShardIterator", request)));
     }
     return iterators;
   }

@@ -54,7 +54,7 @@ final class DelayProxy implements AutoCloseable {
       InputStream in = client.getInputStream();
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
         byte[] packet = Arrays.copyOf(buffer, count);
-        var unused =
+        var _ =
             sender.schedule(
                 () -> {
                   server.getOutputStream().write(packet);
@@ -66,7 +66,7 @@ final class DelayProxy implements AutoCloseable {
     } catch (IOException e) {
       // Either peer closed the connection.
     } finally {
-      var unused =
+      var _ =
           sender.schedule(
               () -> {
                 server.close();

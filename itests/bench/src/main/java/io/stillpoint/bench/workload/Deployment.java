@@ -99,7 +99,7 @@ public final class Deployment implements Closeable {
 
   /** Starts a server without tables, which this object owns. */
   public ServerProcess startEmpty() throws Exception {
-    Callable<BackendInstance> unused = startDatabase(folder);
+    var _ = startDatabase(folder);
     return startServer(folder);
   }
 
@@ -124,7 +124,7 @@ public final class Deployment implements Closeable {
       case MONGODB -> startMongoAsHome(3, Duration.ZERO);
       case CASSANDRA -> startCassandra(new CassandraServer(3), Duration.ZERO);
       default -> {
-        Callable<BackendInstance> unused = startDatabase(folder);
+        var _ = startDatabase(folder);
       }
     }
     return startWithBackupStore();

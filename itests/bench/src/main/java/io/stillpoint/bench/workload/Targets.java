@@ -78,6 +78,7 @@ public record Targets(Results results, BiConsumer<String, Boolean> verdicts) {
     }
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
   private void verdict(boolean met, String format, Object... arguments) {
     verdicts.accept(new Formatter(Locale.ROOT).format(format, arguments).toString(), met);
   }

@@ -24,7 +24,7 @@ record WorkloadVerifier(Client client, Workload workload, String runId) {
   /** Creates the run's own counter item, which late requests of other runs cannot change. */
   void prepare() throws IOException, InterruptedException {
     if (workload == Workload.HOT) {
-      String unused =
+      var _ =
           client.call(
               "PutItem",
               """

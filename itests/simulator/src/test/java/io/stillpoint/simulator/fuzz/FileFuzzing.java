@@ -1,6 +1,6 @@
 package io.stillpoint.simulator.fuzz;
 
-import io.airlift.compress.zstd.ZstdOutputStream;
+import io.airlift.compress.v3.zstd.ZstdOutputStream;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.continuous.Listing;
 import io.stillpoint.backup.files.BackupReader;

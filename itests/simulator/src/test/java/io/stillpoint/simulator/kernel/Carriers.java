@@ -6,7 +6,7 @@ import java.util.Deque;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
-/** A pool of the real threads on which fibers run. Java 17 has no other way to suspend a stack. */
+/** A pool of the real threads on which fibers run. Java has no public API for continuations. */
 final class Carriers {
   private final BooleanSupplier work;
   private final Deque<Carrier> idle = new ArrayDeque<>();

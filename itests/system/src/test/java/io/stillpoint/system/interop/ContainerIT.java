@@ -120,7 +120,7 @@ class ContainerIT {
   @Test
   @Tag("DEV-4")
   void buildsFromCheckout() throws Exception {
-    assertTrue(image.buildFromCheckout().contains(" on Java 17"));
+    assertTrue(image.buildFromCheckout().contains(" on Java 25"));
   }
 
   @Test

@@ -24,9 +24,9 @@ final class Image {
   /** Tagging the first stage protects it from the pruning of earlier builds. */
   private static final String BUILD =
       """
-      base=docker.io/library/debian:bookworm-slim
+      base=docker.io/library/debian:trixie-slim
       if ! $buildah inspect --type image $base >/dev/null; then
-        debootstrap --variant=minbase bookworm rootfs
+        debootstrap --variant=minbase trixie rootfs
         container=$($buildah from scratch)
         $buildah add $container rootfs /
         $buildah config --env PATH=/usr/local/bin:/usr/sbin:/usr/bin $container

@@ -111,9 +111,7 @@ record Build(Path root, Path distribution) {
             distribution.resolve("lib/kit/jspecify.jar").toString(),
             distribution.resolve("lib/slf4j-api.jar").toString());
     Path file = Files.writeString(work.resolve("Migrations.java"), source);
-    String[] arguments = {
-      "--release", "17", "-cp", classPath, "-d", work.toString(), file.toString()
-    };
+    String[] arguments = {"-cp", classPath, "-d", work.toString(), file.toString()};
     assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments));
     try (FileSystem jar = FileSystems.newFileSystem(postgresJar())) {
       String compiled = MIGRATIONS + ".class";

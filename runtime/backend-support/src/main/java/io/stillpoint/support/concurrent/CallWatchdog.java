@@ -45,7 +45,7 @@ public final class CallWatchdog implements AutoCloseable {
     scheduler = Threads.scheduler(threadName, 1);
     // Scheduling the earliest task wakes the scheduler's thread. This task is earlier than most
     // deadlines, which saves each call a context switch.
-    var unused = scheduler.scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.SECONDS);
+    var _ = scheduler.scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.SECONDS);
     cancelExecutor =
         new ThreadPoolExecutor(
             CANCEL_THREADS,

@@ -17,6 +17,6 @@ public final class LastException {
    */
   public static void release() {
     // Allocating a multidimensional array always calls the runtime, which overwrites the reference.
-    var unused = new byte[0][0];
+    var _ = new byte[0][0];
   }
 }

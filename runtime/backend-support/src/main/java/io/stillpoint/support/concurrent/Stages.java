@@ -73,7 +73,7 @@ public final class Stages {
     do {
       current = call(step).toCompletableFuture();
     } while (current.isDone() && !current.isCompletedExceptionally() && current.join());
-    var unused =
+    var _ =
         current.whenComplete((again, failure) -> {
           if (failure != null) {
             done.completeExceptionally(failure);

@@ -1,6 +1,5 @@
 package io.stillpoint.support.concurrent;
 
-import java.security.PrivilegedAction;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -14,12 +13,8 @@ public final class Threads {
   private Threads() {}
 
   /** Creates a thread without starting it. */
-  @SuppressWarnings("removal")
   public static Thread create(String name, Runnable task) {
-    // Before Java 24, a thread retains the class loader of every class on its creator's stack. That
-    // stack often includes another bundle, which could then not be unloaded after an update.
-    PrivilegedAction<Thread> constructor = () -> new Thread(task, name);
-    Thread thread = java.security.AccessController.doPrivileged(constructor);
+    Thread thread = new Thread(task, name);
     thread.setDaemon(true);
     return thread;
   }

@@ -255,7 +255,8 @@ public final class Platform {
 
   /** Returns this process's user; outside Linux, with only its primary group. POSIX only. */
   public static User user() throws IOException {
-    // Prefer /proc: Java 17 reports root for a user without a name, as is common in containers.
+    // Prefer /proc: UnixSystem may report root for a user without a name, as is common in
+    // containers.
     List<String> status = proc("self/status");
     if (status.isEmpty()) {
       UnixSystem system = new UnixSystem();

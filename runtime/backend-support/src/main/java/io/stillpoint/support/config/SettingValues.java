@@ -144,7 +144,7 @@ public final class SettingValues {
 
   private void check(Setting<?> setting, List<String> problems) {
     try {
-      Object unused = setting.isRequired() ? get(setting) : find(setting);
+      var _ = setting.isRequired() ? get(setting) : find(setting);
     } catch (IllegalArgumentException e) {
       problems.add(String.valueOf(e.getMessage()));
     }

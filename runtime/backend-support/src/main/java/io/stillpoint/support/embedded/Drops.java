@@ -44,7 +44,7 @@ final class Drops {
 
   private void schedule(Duration delay) {
     try {
-      Future<?> unused = worker.schedule(this::dropAll, delay.toMillis(), TimeUnit.MILLISECONDS);
+      Future<?> _ = worker.schedule(this::dropAll, delay.toMillis(), TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException stopped) {
       // The marks remain for the next start.
     }

@@ -154,7 +154,7 @@ public final class SegmentIndexer implements AutoCloseable {
   }
 
   private void after(long nanos, Runnable task) {
-    var unused = timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
+    var _ = timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
   }
 
   /** Ends all waits. The threads exit once the builder has noticed the instance's abort. */

@@ -213,18 +213,18 @@ final class AnyJsonParser implements ItemParser {
   }
 
   private static Json withType(Json plain) {
-    if (plain instanceof Json.Obj object) {
-      return new Json.Obj(Map.of("M", withTypes(object)));
-    } else if (plain instanceof Json.Arr array) {
-      return new Json.Obj(
-          Map.of(
-              "L", new Json.Arr(array.elements().stream().map(AnyJsonParser::withType).toList())));
-    } else if (plain instanceof Json.Num number) {
-      return new Json.Obj(Map.of("N", new Json.Str(number.text())));
-    } else if (plain instanceof Json.Null) {
-      return new Json.Obj(Map.of("NULL", Json.Bool.TRUE));
-    }
-    return new Json.Obj(Map.of(plain instanceof Json.Bool ? "BOOL" : "S", plain));
+    return switch (plain) {
+      case Json.Obj object -> new Json.Obj(Map.of("M", withTypes(object)));
+      case Json.Arr array ->
+          new Json.Obj(
+              Map.of(
+                  "L",
+                  new Json.Arr(array.elements().stream().map(AnyJsonParser::withType).toList())));
+      case Json.Num number -> new Json.Obj(Map.of("N", new Json.Str(number.text())));
+      case Json.Null _ -> new Json.Obj(Map.of("NULL", Json.Bool.TRUE));
+      case Json.Bool _ -> new Json.Obj(Map.of("BOOL", plain));
+      case Json.Str _ -> new Json.Obj(Map.of("S", plain));
+    };
   }
 
   @Override

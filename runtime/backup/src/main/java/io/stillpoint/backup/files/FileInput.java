@@ -1,6 +1,6 @@
 package io.stillpoint.backup.files;
 
-import io.airlift.compress.zstd.ZstdInputStream;
+import io.airlift.compress.v3.zstd.ZstdInputStream;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.protocol.gzip.StrictGzipInputStream;
 import io.stillpoint.protocol.model.ImportFormat;

@@ -1,6 +1,6 @@
 package io.stillpoint.backup.files;
 
-import io.airlift.compress.MalformedInputException;
+import io.airlift.compress.v3.MalformedInputException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

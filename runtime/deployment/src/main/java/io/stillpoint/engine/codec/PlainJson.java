@@ -26,20 +26,19 @@ final class PlainJson {
   }
 
   private static void write(JsonWriter out, AttributeValue value) {
-    if (value instanceof AttributeValue.S text) {
-      out.value(text.value());
-    } else if (value instanceof AttributeValue.N number) {
-      out.value(number.value());
-    } else if (value instanceof AttributeValue.Bool flag) {
-      out.value(flag.value());
-    } else if (value instanceof AttributeValue.M map) {
-      writeObject(out, map.values());
-    } else if (value instanceof AttributeValue.L list) {
-      out.array();
-      list.values().forEach(element -> write(out, element));
-      out.endArray();
-    } else {
-      throw new IllegalStateException("JSON has no type " + value.type() + "; use FieldType.HEX.");
+    switch (value) {
+      case AttributeValue.S text -> out.value(text.value());
+      case AttributeValue.N number -> out.value(number.value());
+      case AttributeValue.Bool flag -> out.value(flag.value());
+      case AttributeValue.M map -> writeObject(out, map.values());
+      case AttributeValue.L list -> {
+        out.array();
+        list.values().forEach(element -> write(out, element));
+        out.endArray();
+      }
+      default ->
+          throw new IllegalStateException(
+              "JSON has no type " + value.type() + "; use FieldType.HEX.");
     }
   }
 
@@ -63,17 +62,14 @@ final class PlainJson {
   }
 
   private static AttributeValue read(Json value) {
-    if (value instanceof Json.Str text) {
-      return AttributeValue.s(text.value());
-    } else if (value instanceof Json.Num number) {
-      return AttributeValue.n(number.text());
-    } else if (value instanceof Json.Bool) {
-      return AttributeValue.bool(value == Json.Bool.TRUE);
-    } else if (value instanceof Json.Obj object) {
-      return new AttributeValue.M(readObject(object));
-    } else if (value instanceof Json.Arr array) {
-      return new AttributeValue.L(array.elements().stream().map(PlainJson::read).toList());
-    }
-    return AttributeValue.Null.INSTANCE;
+    return switch (value) {
+      case Json.Str text -> AttributeValue.s(text.value());
+      case Json.Num number -> AttributeValue.n(number.text());
+      case Json.Bool _ -> AttributeValue.bool(value == Json.Bool.TRUE);
+      case Json.Obj object -> new AttributeValue.M(readObject(object));
+      case Json.Arr array ->
+          new AttributeValue.L(array.elements().stream().map(PlainJson::read).toList());
+      case Json.Null _ -> AttributeValue.Null.INSTANCE;
+    };
   }
 }

@@ -219,7 +219,7 @@ public final class VersionGate {
       }
       Tested outcome = new Tested(version.orElseThrow(), result, catalog);
       results.tested.set(outcome);
-      var unused = catalog.thenRun(() -> outcome.resultSoFar().problem(name).ifPresent(LOG::warn));
+      var _ = catalog.thenRun(() -> outcome.resultSoFar().problem(name).ifPresent(LOG::warn));
       return Optional.empty();
     }
 
@@ -248,7 +248,7 @@ public final class VersionGate {
         lastVersion(name).setWithoutSync(version);
         return;
       }
-      var unused =
+      var _ =
           outcome
               .catalog()
               .thenRun(() -> {

@@ -171,19 +171,17 @@ final class NoticeBoard {
       Batch batch = batchOf(stamps, Change.put(STAMPS, SPACE, ownKey, ownEntry, value));
       CommitOutcome outcome =
           Stages.await(CommitPurpose.NOTICE.on(storage).commit(batch, deadline));
-      if (outcome instanceof CommitOutcome.Applied) {
-        ownEntry = Expectation.writtenBy(batch.writeId());
-        return;
-      } else if (outcome instanceof CommitOutcome.Mismatch mismatch) {
-        // The entry has expired, or a post with an unknown outcome was applied.
-        ownEntry = Expectation.unchanged(requireNonNull(mismatch.failed().get(0)).entry());
-      } else if (outcome instanceof CommitOutcome.Transient rejected) {
-        throw failure(rejected.reason());
-      } else {
-        throw failure(
-            outcome instanceof CommitOutcome.Unknown unknown
-                ? unknown.reason()
-                : "the database has changed");
+      switch (outcome) {
+        case CommitOutcome.Applied _ -> {
+          ownEntry = Expectation.writtenBy(batch.writeId());
+          return;
+        }
+        case CommitOutcome.Mismatch mismatch ->
+            // The entry has expired, or a post with an unknown outcome was applied.
+            ownEntry = Expectation.unchanged(requireNonNull(mismatch.failed().get(0)).entry());
+        case CommitOutcome.Transient rejected -> throw failure(rejected.reason());
+        case CommitOutcome.Unknown unknown -> throw failure(unknown.reason());
+        default -> throw failure("the database has changed");
       }
     } while (!deadline.hasPassed());
     throw failure("the deadline has passed");

@@ -267,21 +267,17 @@ final class ClaimedJob implements Runnable {
     blocked = step instanceof Step.Blocked || step instanceof Step.Queued;
     record(step);
     Duration delay = Duration.ZERO;
-    if (step instanceof Step.Throttled throttled) {
-      delay = renewLeaseIfDue(throttled.delay());
-    } else if (step instanceof Step.Queued queued) {
-      delay = renewLeaseIfDue(queued.delay());
-    } else if (step instanceof Step.Blocked waiting) {
-      delay = renewLeaseIfDue(waiting.delay());
-    } else if (step instanceof Step.Done done) {
-      result = done.result();
-    } else if (step instanceof Step.Stop stop) {
-      stop(stop.reason());
-    } else if (step instanceof Step.Ended ended) {
-      end(ended.stage(), ended.problem());
-    } else {
-      rest = runner.restAfter(Duration.ofNanos(runner.clock().nanoTime() - start), handler);
-      saved = false;
+    switch (step) {
+      case Step.Throttled throttled -> delay = renewLeaseIfDue(throttled.delay());
+      case Step.Queued queued -> delay = renewLeaseIfDue(queued.delay());
+      case Step.Blocked waiting -> delay = renewLeaseIfDue(waiting.delay());
+      case Step.Done done -> result = done.result();
+      case Step.Stop stop -> stop(stop.reason());
+      case Step.Ended ended -> end(ended.stage(), ended.problem());
+      default -> {
+        rest = runner.restAfter(Duration.ofNanos(runner.clock().nanoTime() - start), handler);
+        saved = false;
+      }
     }
     if (blocked && !wasBlocked && runner.mayBeAtLimit()) {
       // The job no longer counts toward the limit, so the runner can claim another.

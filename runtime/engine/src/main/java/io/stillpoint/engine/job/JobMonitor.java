@@ -206,7 +206,7 @@ public final class JobMonitor implements AutoCloseable {
   }
 
   private Map<String, Observation> observationsOf(String queue) {
-    return observations.computeIfAbsent(queue, unused -> new ConcurrentHashMap<>());
+    return observations.computeIfAbsent(queue, _ -> new ConcurrentHashMap<>());
   }
 
   @Deactivate

@@ -162,8 +162,8 @@ public final class FailingTables {
             .map(each -> new Finding(each.getKey(), each.getValue()))
             .filter(each -> each.episode().isLasting(now))
             .sorted(
-                Comparator.comparing((Finding each) -> each.kind().tables().size())
-                    .thenComparing(each -> -each.episode().failures()))
+                Comparator.comparingInt((Finding each) -> each.kind().tables().size())
+                    .thenComparingLong(each -> -each.episode().failures()))
             .toList();
     List<Finding> distinct = new ArrayList<>();
     for (Finding finding : lasting) {

@@ -59,40 +59,38 @@ final class CanonicalWriter {
   }
 
   void writeValue(AttributeValue value, int depth) {
-    if (value instanceof AttributeValue.S s) {
-      out.append(S);
-      writeString(s.value());
-      out.append('}');
-    } else if (value instanceof AttributeValue.N n) {
-      out.append(N).appendAscii(Numbers.format(n.value())).append('"').append('}');
-    } else if (value instanceof AttributeValue.B b) {
-      out.append(B);
-      writeBase64(b.value());
-      out.append('"').append('}');
-    } else if (value instanceof AttributeValue.Bool b) {
-      out.append(b.value() ? TRUE : FALSE);
-    } else if (value instanceof AttributeValue.Null) {
-      out.append(NULL);
-    } else if (value instanceof AttributeValue.M m) {
-      out.append(M);
-      writeMembers(m.values(), descend(depth));
-      out.append('}');
-    } else if (value instanceof AttributeValue.L l) {
-      out.append(L);
-      int inner = descend(depth);
-      for (int i = 0; i < l.values().size(); i++) {
-        writeSeparator(i);
-        writeValue(l.values().get(i), inner);
+    switch (value) {
+      case AttributeValue.S s -> {
+        out.append(S);
+        writeString(s.value());
+        out.append('}');
       }
-      closeList();
-    } else if (value instanceof AttributeValue.SS ss) {
-      writeStringSet(ss);
-    } else if (value instanceof AttributeValue.NS ns) {
-      writeNumberSet(ns);
-    } else if (value instanceof AttributeValue.BS bs) {
-      writeBinarySet(bs);
-    } else {
-      throw new IllegalArgumentException("unsupported attribute value: " + value);
+      case AttributeValue.N n ->
+          out.append(N).appendAscii(Numbers.format(n.value())).append('"').append('}');
+      case AttributeValue.B b -> {
+        out.append(B);
+        writeBase64(b.value());
+        out.append('"').append('}');
+      }
+      case AttributeValue.Bool b -> out.append(b.value() ? TRUE : FALSE);
+      case AttributeValue.Null _ -> out.append(NULL);
+      case AttributeValue.M m -> {
+        out.append(M);
+        writeMembers(m.values(), descend(depth));
+        out.append('}');
+      }
+      case AttributeValue.L l -> {
+        out.append(L);
+        int inner = descend(depth);
+        for (int i = 0; i < l.values().size(); i++) {
+          writeSeparator(i);
+          writeValue(l.values().get(i), inner);
+        }
+        closeList();
+      }
+      case AttributeValue.SS ss -> writeStringSet(ss);
+      case AttributeValue.NS ns -> writeNumberSet(ns);
+      case AttributeValue.BS bs -> writeBinarySet(bs);
     }
   }
 

@@ -49,25 +49,29 @@ public final class ItemSize {
       return CONTAINER_OVERHEAD + (long) ELEMENT_OVERHEAD * m.values().size() + of(m.values());
     }
     long size = 0;
-    if (value instanceof AttributeValue.L l) {
-      size = CONTAINER_OVERHEAD;
-      for (AttributeValue element : l.values()) {
-        size += ELEMENT_OVERHEAD + of(element);
+    switch (value) {
+      case AttributeValue.L l -> {
+        size = CONTAINER_OVERHEAD;
+        for (AttributeValue element : l.values()) {
+          size += ELEMENT_OVERHEAD + of(element);
+        }
       }
-    } else if (value instanceof AttributeValue.SS ss) {
-      for (String element : ss.values()) {
-        size += Strings.utf8Length(element);
+      case AttributeValue.SS ss -> {
+        for (String element : ss.values()) {
+          size += Strings.utf8Length(element);
+        }
       }
-    } else if (value instanceof AttributeValue.NS ns) {
-      for (BigDecimal element : ns.values()) {
-        size += of(element);
+      case AttributeValue.NS ns -> {
+        for (BigDecimal element : ns.values()) {
+          size += of(element);
+        }
       }
-    } else if (value instanceof AttributeValue.BS bs) {
-      for (Bytes element : bs.values()) {
-        size += element.length();
+      case AttributeValue.BS bs -> {
+        for (Bytes element : bs.values()) {
+          size += element.length();
+        }
       }
-    } else {
-      size = 1;
+      default -> size = 1;
     }
     return size;
   }

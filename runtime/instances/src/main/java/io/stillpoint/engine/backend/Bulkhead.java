@@ -321,7 +321,7 @@ public final class Bulkhead {
     queues.computeIfPresent(
         ticket.operation,
         (operation, queue) -> {
-          Ticket unused = queue.getFirst() == ticket ? queue.removeFirst() : queue.removeLast();
+          var _ = queue.getFirst() == ticket ? queue.removeFirst() : queue.removeLast();
           return queue.isEmpty() ? null : queue;
         });
     ticket.operation.addWaiting(-ticket.bytes);

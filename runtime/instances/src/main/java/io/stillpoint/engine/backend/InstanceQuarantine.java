@@ -73,6 +73,7 @@ public final class InstanceQuarantine {
   }
 
   /** Returns the breaker of the current service. A replacement service starts with no failures. */
+  @SuppressWarnings("ReferenceEquality") // A vendor's service may override equals.
   private CircuitBreakerState breakerFor(String instance, CircuitBreakerState previous) {
     Object current = services.storage(instance);
     return previous == null || (current != null && current != previous.service())

@@ -61,6 +61,7 @@ public final class InstanceSnapshots {
   }
 
   /** Returns whether these are the snapshots of a service that the directory reports as removed. */
+  @SuppressWarnings("ReferenceEquality") // A vendor's service may override equals.
   public boolean belongTo(SnapshotEngine removed) {
     return service == removed;
   }

@@ -36,6 +36,7 @@ final class ServiceCandidates<S> {
     return List.copyOf(registrations);
   }
 
+  @SuppressWarnings("ReferenceEquality") // A vendor's service may override equals.
   @Nullable Registration<S> find(S service) {
     return registrations.stream()
         .filter(registration -> registration.service() == service)

@@ -220,18 +220,15 @@ public final class DataFolder implements AutoCloseable {
   }
 
   private static LaunchException unusable(Path folder, IOException e) {
-    String reason;
-    if (e instanceof AccessDeniedException denied) {
-      reason = "no permission to write " + denied.getFile();
-    } else if (e instanceof NotDirectoryException) {
-      reason = "it is not a folder";
-    } else if (e instanceof NoSuchFileException missing) {
-      reason = missing.getFile() + " cannot be created";
-    } else if (e instanceof FileSystemException system && system.getReason() != null) {
-      reason = system.getFile() + ": " + system.getReason();
-    } else {
-      reason = e.getMessage();
-    }
+    String reason =
+        switch (e) {
+          case AccessDeniedException denied -> "no permission to write " + denied.getFile();
+          case NotDirectoryException _ -> "it is not a folder";
+          case NoSuchFileException missing -> missing.getFile() + " cannot be created";
+          case FileSystemException system when system.getReason() != null ->
+              system.getFile() + ": " + system.getReason();
+          default -> e.getMessage();
+        };
     return new LaunchException(
         ExitStatus.STORAGE,
         "the data folder "

@@ -56,7 +56,7 @@ final class AuditAppender extends AppenderBase<ILoggingEvent> {
     fileContext.getStatusManager().add(AuditAppender::reportFailure);
     changes = open(folder.resolve("audit"), settings);
     data = open(folder.resolve("audit-data"), settings);
-    Future<?> unused =
+    Future<?> _ =
         context
             .getScheduledExecutorService()
             .scheduleAtFixedRate(

@@ -125,7 +125,7 @@ public final class ConfigurationReconciler implements ConfigurationFiles {
     if (starting) {
       startup.publish("the plugins, instances and settings of the deployment", false);
     }
-    Future<?> unused =
+    Future<?> _ =
         poller.scheduleWithFixedDelay(this::poll, 0, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
   }
 

@@ -68,19 +68,18 @@ public final class InstanceTester {
   }
 
   private Optional<String> problemOf(String name, Result result) {
-    if (result instanceof Result.Rejected rejected) {
-      return Optional.of(rejected.reason());
-    } else if (result instanceof Result.Unreachable unreachable) {
-      return Optional.of(unreachable.reason());
-    } else if (result instanceof Result.Unverified unverified) {
-      // The rest of the check needs the metadata store. The engine makes it before it admits the
-      // home.
-      boolean homeIsDown = guard.isHome(name) && serving(name).isEmpty();
-      return homeIsDown ? Optional.empty() : Optional.of(unverified.reason());
-    }
-    return result instanceof Result.Passed
-        ? Optional.empty()
-        : Optional.of("It did not connect in " + TIMEOUT.toSeconds() + " s.");
+    return switch (result) {
+      case Result.Rejected rejected -> Optional.of(rejected.reason());
+      case Result.Unreachable unreachable -> Optional.of(unreachable.reason());
+      case Result.Unverified unverified -> {
+        // The rest of the check needs the metadata store. The engine makes it before it admits the
+        // home.
+        boolean homeIsDown = guard.isHome(name) && serving(name).isEmpty();
+        yield homeIsDown ? Optional.empty() : Optional.of(unverified.reason());
+      }
+      case Result.Passed _ -> Optional.empty();
+      default -> Optional.of("It did not connect in " + TIMEOUT.toSeconds() + " s.");
+    };
   }
 
   private Optional<StorageService> serving(String name) {

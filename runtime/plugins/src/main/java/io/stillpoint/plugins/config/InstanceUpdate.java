@@ -100,16 +100,15 @@ final class InstanceUpdate implements AutoCloseable {
   }
 
   private Outcome outcomeOf(Result unpassed) throws IOException {
-    if (unpassed instanceof Result.Rejected rejected) {
-      return fail(rejected.reason());
-    } else if (unpassed instanceof Result.Unreachable unreachable) {
-      return refuse(unreachable.reason());
-    } else if (unpassed instanceof Result.Unverified unverified) {
-      return refuse(unverified.reason());
-    }
-    return quiet.hasPassed()
-        ? refuse("The new settings are still being tried.")
-        : new Outcome.Pending();
+    return switch (unpassed) {
+      case Result.Rejected rejected -> fail(rejected.reason());
+      case Result.Unreachable unreachable -> refuse(unreachable.reason());
+      case Result.Unverified unverified -> refuse(unverified.reason());
+      default ->
+          quiet.hasPassed()
+              ? refuse("The new settings are still being tried.")
+              : new Outcome.Pending();
+    };
   }
 
   /**

@@ -57,21 +57,20 @@ final class PlanExecutor {
       Subject subject = entry.getKey();
       Step step = entry.getValue();
       Outcome outcome = new Outcome.Applied();
-      if (step instanceof Step.Skip skip) {
-        outcome = skip.outcome();
-      } else if (step instanceof Step.Load load) {
-        outcome = load(running.get(subject), load.wanted());
-      } else if (step instanceof Step.Update update) {
-        Attempt attempt =
-            new Attempt(
-                update.wanted(), local.modified().getOrDefault(update.wanted().owner(), 0L));
-        outcome =
-            updates
-                .computeIfAbsent(attempt, this::begin)
-                .advance(Lookups.require(running, subject));
-        unfinished.add(attempt);
-      } else {
-        changes.unload(Lookups.require(running, subject));
+      switch (step) {
+        case Step.Skip skip -> outcome = skip.outcome();
+        case Step.Load load -> outcome = load(running.get(subject), load.wanted());
+        case Step.Update update -> {
+          Attempt attempt =
+              new Attempt(
+                  update.wanted(), local.modified().getOrDefault(update.wanted().owner(), 0L));
+          outcome =
+              updates
+                  .computeIfAbsent(attempt, this::begin)
+                  .advance(Lookups.require(running, subject));
+          unfinished.add(attempt);
+        }
+        default -> changes.unload(Lookups.require(running, subject));
       }
       outcomes.put(subject, outcome);
     }

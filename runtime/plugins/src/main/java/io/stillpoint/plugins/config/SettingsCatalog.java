@@ -33,7 +33,7 @@ public final class SettingsCatalog {
   public SharedSettings componentOf(String key) {
     return all().stream()
         .filter(each -> key.startsWith(each.prefix()))
-        .max(Comparator.comparing(each -> each.prefix().length()))
+        .max(Comparator.comparingInt(each -> each.prefix().length()))
         .orElseThrow(() -> new AdminException("The engine is not running."));
   }
 

@@ -51,7 +51,7 @@ final class JarLimits {
       for (ZipEntry entry : Collections.list(zip.entries())) {
         String name = entry.getName().toUpperCase(Locale.ROOT);
         if (name.startsWith("META-INF/") && TrustPolicy.isSignature(name)) {
-          byte[] unused = read(zip, entry, MAX_MANIFEST_BYTES);
+          var _ = read(zip, entry, MAX_MANIFEST_BYTES);
         }
       }
     }

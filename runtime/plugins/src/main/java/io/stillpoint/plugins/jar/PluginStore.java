@@ -58,7 +58,7 @@ public final class PluginStore {
   /** Deletes an index that cannot be decoded. The server then applies its declarations again. */
   public static void discardIfDamaged(Path dataFolder) throws IOException {
     try {
-      PluginStore unused = new PluginStore(dataFolder);
+      var _ = new PluginStore(dataFolder);
     } catch (PluginIndex.DamagedException e) {
       Files.delete(dataFolder.resolve(FOLDER).resolve(INDEX));
     }

@@ -43,17 +43,16 @@ final class BundleInstaller {
 
   PluginChange apply(BundlePlan plan)
       throws RejectedJarException, BundleException, InterruptedException {
-    if (plan instanceof BundlePlan.Install install) {
-      return install(install.jar());
-    } else if (plan instanceof BundlePlan.Replace replace) {
-      return replace(replace);
-    } else if (plan instanceof BundlePlan.Uninstall uninstall) {
-      return uninstall(uninstall.bundle());
-    } else if (plan instanceof BundlePlan.Keep keep) {
-      copies.setRunning(keep.jar());
-      return describe(keep.jar().symbolicName()).withNote("This server ran it already.");
-    }
-    return describe(((BundlePlan.LeaveAbsent) plan).bundle());
+    return switch (plan) {
+      case BundlePlan.Install install -> install(install.jar());
+      case BundlePlan.Replace replace -> replace(replace);
+      case BundlePlan.Uninstall uninstall -> uninstall(uninstall.bundle());
+      case BundlePlan.Keep keep -> {
+        copies.setRunning(keep.jar());
+        yield describe(keep.jar().symbolicName()).withNote("This server ran it already.");
+      }
+      case BundlePlan.LeaveAbsent absent -> describe(absent.bundle());
+    };
   }
 
   boolean isStuck(String symbolicName) {

@@ -96,7 +96,10 @@ final class FrameworkOperations {
       LOG.warn(
           "The old classes of {} stay in memory until the server's next start: {} use them.",
           bundle.getSymbolicName(),
-          closure.stream().filter(other -> other != bundle).map(Bundle::getSymbolicName).toList());
+          closure.stream()
+              .filter(other -> !other.equals(bundle))
+              .map(Bundle::getSymbolicName)
+              .toList());
       return;
     }
     CountDownLatch refreshed = new CountDownLatch(1);
@@ -207,7 +210,7 @@ final class FrameworkOperations {
   /** Returns all bundles except the given one and the system bundle. */
   List<Bundle> otherBundles(Bundle bundle) {
     return Arrays.stream(context.getBundles())
-        .filter(other -> other != bundle && other.getBundleId() != Constants.SYSTEM_BUNDLE_ID)
+        .filter(other -> !other.equals(bundle) && other.getBundleId() != Constants.SYSTEM_BUNDLE_ID)
         .toList();
   }
 

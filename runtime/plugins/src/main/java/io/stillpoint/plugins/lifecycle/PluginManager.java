@@ -148,7 +148,7 @@ public final class PluginManager implements Plugins {
   }
 
   private void repeat(Runnable task, Duration interval) {
-    ScheduledFuture<?> unused =
+    ScheduledFuture<?> _ =
         poller.scheduleWithFixedDelay(
             () -> poll(task), 0, interval.toMillis(), TimeUnit.MILLISECONDS);
   }

@@ -84,13 +84,11 @@ record Element(String policy, String path, Json json) {
 
   /** Returns a string's text. IAM lets numbers and Booleans go without quotation marks. */
   String text() {
-    if (json instanceof Json.Str string) {
-      return string.value();
-    } else if (json instanceof Json.Num number) {
-      return number.text();
-    } else if (json instanceof Json.Bool) {
-      return String.valueOf(json == Json.Bool.TRUE);
-    }
-    throw refuse("this is not a string", "Write a value in quotation marks");
+    return switch (json) {
+      case Json.Str string -> string.value();
+      case Json.Num number -> number.text();
+      case Json.Bool _ -> String.valueOf(json == Json.Bool.TRUE);
+      default -> throw refuse("this is not a string", "Write a value in quotation marks");
+    };
   }
 }

@@ -30,16 +30,16 @@ public final class InstanceFailure extends Exception {
    */
   public static StorageException attribute(String instance, StorageException failure) {
     String message = Throwables.message(failure);
-    if (failure instanceof TransientException) {
-      return new TransientException(
-          withName(instance, message), new InstanceFailure(instance, failure));
-    } else if (failure instanceof OutcomeUnknownException) {
-      return new OutcomeUnknownException(message, new InstanceFailure(instance, failure));
-    } else if (failure instanceof InternalException
-        && !(failure instanceof DamagedEntryException)) {
-      return new InternalException(message, new InstanceFailure(instance, failure));
-    }
-    return failure;
+    return switch (failure) {
+      case TransientException _ ->
+          new TransientException(
+              withName(instance, message), new InstanceFailure(instance, failure));
+      case OutcomeUnknownException _ ->
+          new OutcomeUnknownException(message, new InstanceFailure(instance, failure));
+      case InternalException _ when !(failure instanceof DamagedEntryException) ->
+          new InternalException(message, new InstanceFailure(instance, failure));
+      default -> failure;
+    };
   }
 
   /** Most backends name their instance themselves, and an operator need not read it twice. */

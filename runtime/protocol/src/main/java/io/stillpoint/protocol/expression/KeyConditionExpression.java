@@ -36,24 +36,25 @@ public final class KeyConditionExpression {
   }
 
   private void collect(Syntax part, Map<String, @Nullable RangeCondition> conditions) {
-    if (part instanceof Syntax.And and) {
-      and.parts().forEach(inner -> collect(inner, conditions));
-    } else if (part instanceof Syntax.Comparison comparison) {
-      if (!comparison.operator().equals("<>")) {
-        comparison(comparison, conditions);
-      } else if (comparison.right() instanceof Syntax.Literal) {
-        // Only the legacy parameter has literals.
-        conditions.put(binding.path((Syntax.Path) comparison.left()).topLevel(), null);
-      } else {
-        throw invalidOperator("<>");
+    switch (part) {
+      case Syntax.And and -> and.parts().forEach(inner -> collect(inner, conditions));
+      case Syntax.Comparison comparison -> {
+        if (!comparison.operator().equals("<>")) {
+          comparison(comparison, conditions);
+        } else if (comparison.right() instanceof Syntax.Literal) {
+          // Only the legacy parameter has literals.
+          conditions.put(binding.path((Syntax.Path) comparison.left()).topLevel(), null);
+        } else {
+          throw invalidOperator("<>");
+        }
       }
-    } else if (part instanceof Syntax.Between between) {
-      List<Syntax> operands = List.of(between.operand(), between.lower(), between.upper());
-      add(Operator.BETWEEN, "BETWEEN", operands, conditions);
-    } else if (part instanceof Syntax.Call call && call.function().equals("begins_with")) {
-      add(Operator.BEGINS_WITH, "begins_with", call.arguments(), conditions);
-    } else {
-      throw invalidOperator(operator(part));
+      case Syntax.Between between -> {
+        List<Syntax> operands = List.of(between.operand(), between.lower(), between.upper());
+        add(Operator.BETWEEN, "BETWEEN", operands, conditions);
+      }
+      case Syntax.Call call when call.function().equals("begins_with") ->
+          add(Operator.BEGINS_WITH, "begins_with", call.arguments(), conditions);
+      default -> throw invalidOperator(operator(part));
     }
   }
 

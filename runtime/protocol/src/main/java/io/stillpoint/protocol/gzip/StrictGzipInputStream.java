@@ -35,7 +35,7 @@ public final class StrictGzipInputStream extends GZIPInputStream {
   @Override
   public int read(byte[] buffer, int offset, int length) throws IOException {
     if (reading) {
-      // JDK 17 calls this method again for the next member, so many empty ones overflow the stack.
+      // The JDK calls this method again for the next member, so many empty ones overflow the stack.
       return 0;
     }
     int count;

@@ -124,18 +124,17 @@ public final class JsonWriter {
   }
 
   private void tree(Json json) {
-    if (json instanceof Json.Obj object) {
-      object().members(object.members()).endObject();
-    } else if (json instanceof Json.Arr list) {
-      array();
-      list.elements().forEach(this::tree);
-      endArray();
-    } else if (json instanceof Json.Str text) {
-      value(text.value());
-    } else if (json instanceof Json.Bool) {
-      value(json == Json.Bool.TRUE);
-    } else {
-      raw(Bytes.utf8(json instanceof Json.Num number ? number.text() : "null"));
+    switch (json) {
+      case Json.Obj object -> object().members(object.members()).endObject();
+      case Json.Arr list -> {
+        array();
+        list.elements().forEach(this::tree);
+        endArray();
+      }
+      case Json.Str text -> value(text.value());
+      case Json.Bool _ -> value(json == Json.Bool.TRUE);
+      case Json.Num number -> raw(Bytes.utf8(number.text()));
+      case Json.Null _ -> raw(Bytes.utf8("null"));
     }
   }
 

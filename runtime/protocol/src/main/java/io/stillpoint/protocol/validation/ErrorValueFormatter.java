@@ -23,18 +23,19 @@ final class ErrorValueFormatter {
   }
 
   private void append(@Nullable Json value, Shape shape) {
-    if (value instanceof Json.Str string) {
-      appendText(string.value());
-    } else if (value instanceof Json.Num number) {
-      Long whole = WholeNumber.of(number);
-      appendText(whole == null ? number.text() : whole.toString());
-    } else if (value instanceof Json.Arr array) {
-      Shape element = shape instanceof Shape.ListOf list ? list.element() : Shape.Any.ANY;
-      appendAll("[", array.elements(), each -> append(each, element), "]");
-    } else if (value instanceof Json.Obj object) {
-      appendObject(object, shape);
-    } else {
-      text.append(value == Json.Null.INSTANCE ? "null" : value == Json.Bool.TRUE);
+    switch (value) {
+      case Json.Str string -> appendText(string.value());
+      case Json.Num number -> {
+        Long whole = WholeNumber.of(number);
+        appendText(whole == null ? number.text() : whole.toString());
+      }
+      case Json.Arr array -> {
+        Shape element = shape instanceof Shape.ListOf list ? list.element() : Shape.Any.ANY;
+        appendAll("[", array.elements(), each -> append(each, element), "]");
+      }
+      case Json.Obj object -> appendObject(object, shape);
+      case null, default ->
+          text.append(value == Json.Null.INSTANCE ? "null" : value == Json.Bool.TRUE);
     }
   }
 

@@ -111,8 +111,7 @@ final class Membership {
   private void scheduleBeats() {
     long interval = member.get().heartbeatInterval().toNanos();
     try {
-      var unused =
-          timer.scheduleWithFixedDelay(this::onTimer, interval, interval, TimeUnit.NANOSECONDS);
+      var _ = timer.scheduleWithFixedDelay(this::onTimer, interval, interval, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
       // The store has just been closed.
     }

@@ -52,7 +52,7 @@ public abstract class StoreFastPathContract extends CoordinationContractTest {
   }
 
   private void visit(Subject subject) {
-    boolean unused = subject.seesWrite().getAsBoolean();
+    var _ = subject.seesWrite().getAsBoolean();
     requireAcknowledged(subject);
   }
 

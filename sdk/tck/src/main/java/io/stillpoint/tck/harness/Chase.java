@@ -31,7 +31,7 @@ public final class Chase implements AutoCloseable {
   private static final double MAX_PAUSE_NANOS = 200_000_000;
 
   /** The threads that run the backend's code. */
-  private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+  private final Set<PausableThread> threads = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -40,13 +40,13 @@ public final class Chase implements AutoCloseable {
   /** The duration of the fastest write so far, or 0 before the first. */
   private volatile long fastestWriteNanos;
 
-  /** Starts to pause threads, if the JDK can. */
+  /** Starts to pause threads, if the operating system can. */
   Chase(Work work) {
     this.work = work;
-    if (Observers.CAN_SUSPEND) {
+    if (PausableThread.SUPPORTED) {
       Threads.start("stillpoint-tck-pauses", this::pauseUntilClosed);
     } else {
-      work.addShortfall("no races with paused threads, which need JDK 17 to 19");
+      work.addShortfall("no races with paused threads, which need Linux with glibc");
     }
   }
 
@@ -57,7 +57,7 @@ public final class Chase implements AutoCloseable {
 
   /** Waits for an asynchronous call. From now on, the thread that completed it is paused too. */
   public <T> T await(CompletionStage<T> call) {
-    return Stages.await(call.whenComplete((result, error) -> threads.add(Thread.currentThread())));
+    return Stages.await(call.whenComplete((result, error) -> addCurrentThread()));
   }
 
   /**
@@ -75,7 +75,7 @@ public final class Chase implements AutoCloseable {
         VISITORS + 1,
         number ->
             () -> {
-              threads.add(Thread.currentThread());
+              addCurrentThread();
               if (number < VISITORS) {
                 course.visitAll(number, visit);
               } else {
@@ -83,8 +83,14 @@ public final class Chase implements AutoCloseable {
               }
               return null;
             });
-    threads.removeIf(thread -> !thread.isAlive());
+    threads.removeIf(pausable -> !pausable.thread().isAlive());
     return course.overtaken.stream().map(subjects::get).toList();
+  }
+
+  private void addCurrentThread() {
+    if (PausableThread.SUPPORTED) {
+      threads.add(PausableThread.current());
+    }
   }
 
   /** The progress of one run. A position is an index into the subjects. */
@@ -156,20 +162,22 @@ public final class Chase implements AutoCloseable {
     ThreadLocalRandom random = ThreadLocalRandom.current();
     while (!closed.get()) {
       LockSupport.parkNanos(random.nextLong(100_000));
-      List<Thread> running =
-          threads.stream().filter(thread -> thread.getState() == Thread.State.RUNNABLE).toList();
+      List<PausableThread> running =
+          threads.stream()
+              .filter(pausable -> pausable.thread().getState() == Thread.State.RUNNABLE)
+              .toList();
       if (!running.isEmpty()) {
         // Each order of magnitude is equally likely, because the duration of a write varies.
         double nanos =
             Math.exp(random.nextDouble(Math.log(MIN_PAUSE_NANOS), Math.log(longestPauseNanos())));
-        Observers.suspend(running.get(random.nextInt(running.size())), (long) nanos);
+        running.get(random.nextInt(running.size())).pause((long) nanos);
       }
     }
   }
 
   /** A whole write must fit into some pauses, also if the database is slow or far away. */
   private double longestPauseNanos() {
-    return Math.min(MAX_PAUSE_NANOS, Math.max(USUAL_MAX_PAUSE_NANOS, 4.0 * fastestWriteNanos));
+    return Math.clamp(4.0 * fastestWriteNanos, USUAL_MAX_PAUSE_NANOS, MAX_PAUSE_NANOS);
   }
 
   /** Stops pausing threads. A current pause ends by itself. */

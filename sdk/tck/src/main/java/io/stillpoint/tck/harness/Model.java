@@ -126,7 +126,7 @@ public final class Model {
   }
 
   public void delete(TableId id) {
-    boolean unused = storage.get().delete(table(id).at(), deadline()).isPresent();
+    var _ = storage.get().delete(table(id).at(), deadline()).isPresent();
     tables.remove(id);
   }
 

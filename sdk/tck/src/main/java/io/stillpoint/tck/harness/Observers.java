@@ -15,15 +15,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Threads that repeat a check while the test writes. A write counts as {@link Work} if a complete
  * check overlaps it. Each check counts for at most one write.
  */
 public final class Observers implements AutoCloseable {
-  /** Whether this JDK can still suspend a thread. */
-  static final boolean CAN_SUSPEND = Runtime.version().feature() < 20;
-
   private static final String UNIT = "writes that overlapped a checked read";
 
   /** How the observers are made to pause at arbitrary points inside the backend. */
@@ -32,8 +30,8 @@ public final class Observers implements AutoCloseable {
     /** Busy threads compete with them for every core. */
     PREEMPTED,
     /**
-     * They are suspended at random where the JDK still can, and otherwise preempted. That finds
-     * narrower gaps, but only in calls that run on the caller's thread.
+     * They are suspended at random where the operating system can, and otherwise preempted. That
+     * finds narrower gaps, but only in calls that run on the caller's thread.
      */
     SUSPENDED
   }
@@ -53,13 +51,21 @@ public final class Observers implements AutoCloseable {
    */
   public Observers(Work work, int count, Pauses pauses, IntConsumer check) {
     this.work = work;
+    boolean suspends = pauses == Pauses.SUSPENDED && PausableThread.SUPPORTED;
     for (int i = 0; i < count; i++) {
       int number = i;
-      start(() -> observe(check, number));
+      if (suspends) {
+        AtomicReference<PausableThread> observer = new AtomicReference<>();
+        start(() -> {
+          observer.set(PausableThread.current());
+          observe(check, number);
+        });
+        start(() -> pause(observer.get()));
+      } else {
+        start(() -> observe(check, number));
+      }
     }
-    if (pauses == Pauses.SUSPENDED && CAN_SUSPEND) {
-      List.copyOf(threads).forEach(observer -> start(() -> pause(observer)));
-    } else if (pauses != Pauses.NONE) {
+    if (!suspends && pauses != Pauses.NONE) {
       for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
         start(Thread::onSpinWait);
       }
@@ -87,18 +93,13 @@ public final class Observers implements AutoCloseable {
     writesEnded.incrementAndGet();
   }
 
-  private static void pause(Thread observer) {
+  /** Waits a moment, and then pauses an observer if it has started. */
+  private static void pause(@Nullable PausableThread observer) {
     long nanos = ThreadLocalRandom.current().nextLong(15_000_000);
     LockSupport.parkNanos(nanos / 5);
-    suspend(observer, nanos);
-  }
-
-  /** Takes no lock before resuming the thread, which may hold any. */
-  @SuppressWarnings("removal")
-  static void suspend(Thread thread, long nanos) {
-    thread.suspend();
-    LockSupport.parkNanos(nanos);
-    thread.resume();
+    if (observer != null) {
+      observer.pause(nanos);
+    }
   }
 
   private void start(Runnable step) {

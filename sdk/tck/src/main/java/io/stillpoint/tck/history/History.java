@@ -28,7 +28,7 @@ public final class History {
   /** Records the start of an operation. Call this just before sending the request. */
   public Call invoke(Operation operation) {
     Call call =
-        new Call(process, sequence.incrementAndGet(), Thread.currentThread().getId(), operation);
+        new Call(process, sequence.incrementAndGet(), Thread.currentThread().threadId(), operation);
     calls.add(call);
     return call;
   }

@@ -47,7 +47,9 @@ public abstract class AgeContract extends SnapshotContractTest {
     STEADY
   }
 
+  @SuppressWarnings("this-escape") // Only tests call the supplier.
   private final Model model = new Model(this::storage);
+
   private final TableId id = TableId.random();
   private final Map<Reader, CheckedSnapshot> open = new EnumMap<>(Reader.class);
   private final List<Reader> expired = new ArrayList<>();

@@ -73,7 +73,7 @@ public abstract class DescriptionContract extends SnapshotContractTest {
     TableWriter writer = indexedTable("Cities");
     writer.put(items(0, 10, 0));
     try (TableSnapshot snapshot = open("Cities")) {
-      TableNotFoundException unused =
+      TableNotFoundException _ =
           ContractAssertions.requireThrows(
               "SNAP-1/no-such-space",
               "an unknown space throws TableNotFoundException",

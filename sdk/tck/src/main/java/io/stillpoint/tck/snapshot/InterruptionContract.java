@@ -48,7 +48,7 @@ public abstract class InterruptionContract extends SnapshotContractTest {
         "CONF-6/delete",
         behavior().onDelete(),
         writer -> {
-          boolean unused = storage().delete(writer.table().id(), defaultDeadline()).isPresent();
+          var _ = storage().delete(writer.table().id(), defaultDeadline()).isPresent();
         });
   }
 
@@ -68,7 +68,7 @@ public abstract class InterruptionContract extends SnapshotContractTest {
       pause.awaitReached(TIMEOUT);
       try (TableSnapshot snapshot = open("Cities")) {
         pause.resume();
-        boolean unused = deferred.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        var _ = deferred.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         ContractAssertions.requireEqual(
             "CONF-6/late-open",
             "a snapshot completes even if an in-flight delete did not detect it",
@@ -82,7 +82,7 @@ public abstract class InterruptionContract extends SnapshotContractTest {
     } finally {
       pause.resume();
     }
-    boolean unused = deferred.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    var _ = deferred.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     Deadline deadline = Deadline.after(TIMEOUT);
     while (storage().describe(table, defaultDeadline()).isPresent()) {
       ContractAssertions.require(

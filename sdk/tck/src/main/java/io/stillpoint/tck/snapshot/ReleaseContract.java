@@ -159,7 +159,7 @@ public abstract class ReleaseContract extends SnapshotContractTest {
    * buffered entries.
    */
   static void requireOneError(String id, EntryCursor items) {
-    SnapshotExpiredException unused =
+    SnapshotExpiredException _ =
         ContractAssertions.requireThrows(
             id,
             "a stream that ends early throws SnapshotExpiredException",

@@ -55,7 +55,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 public abstract class AtomicityContract extends ContractTest {
   private static final Duration MINIMUM_TIME = Duration.ofSeconds(2);
 
+  @SuppressWarnings("this-escape") // Only tests call the supplier.
   private final Model model = new Model(this::storage);
+
   private final TableId id = TableId.random();
   private final Random random = new Random(0);
 

@@ -143,7 +143,7 @@ public abstract class CatalogContract extends ContractTest {
 
   private void requireNoSnapshot(String account, String name) {
     if (backendUnderTest().snapshotBehavior().supported()) {
-      TableNotFoundException unused =
+      TableNotFoundException _ =
           ContractAssertions.requireThrows(
               "DDB-1/similar-names",
               "a snapshot of " + name + " is not found in account " + account + ", which lacks it",

@@ -94,7 +94,7 @@ public abstract class DeletionContract extends ContractTest {
   @Test
   void reservesNameOfDeletingTable() throws IOException {
     StoredTable unusedTable = createDeletingTable(LONG_DELAY);
-    TableInUseException unused =
+    TableInUseException _ =
         ContractAssertions.requireThrows(
             "DROP-6/name-taken",
             "reusing the name of a DELETING table throws TableInUseException",
@@ -108,7 +108,7 @@ public abstract class DeletionContract extends ContractTest {
   void removesTableAfterDelay() throws IOException {
     StoredTable deleting = createDeletingTable(SHORT_DELAY);
     awaitDeleted(deleting.id());
-    TableNotFoundException unused =
+    TableNotFoundException _ =
         ContractAssertions.requireThrows(
             "DROP-6/gone",
             "deleting a removed table throws TableNotFoundException",

@@ -78,7 +78,9 @@ public abstract class ExtremesContract extends ContractTest {
   /** An item's JSON can reach 4 MB, to which the engine adds up to 20 bytes for a checksum. */
   private static final int LARGEST_CONTENT = (4 << 20) + 20;
 
+  @SuppressWarnings("this-escape") // Only tests call the supplier.
   private final Model model = new Model(this::storage);
+
   private final TableId id = TableId.random();
   private CheckedReads reads;
 
@@ -364,7 +366,7 @@ public abstract class ExtremesContract extends ContractTest {
         assertEquals(entries.size(), Drain.all(snapshot.items(), "items").size());
       }
     }
-    boolean unused = storage.delete(at, deadline).isPresent();
+    var _ = storage.delete(at, deadline).isPresent();
   }
 
   private Page page(int space, KeyRange range, int maxEntries, long maxBytes) {

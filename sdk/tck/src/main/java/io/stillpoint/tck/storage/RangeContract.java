@@ -64,7 +64,9 @@ public abstract class RangeContract extends ContractTest {
           EVERYTHING,
           new KeyRange.OfSpace(null, Boundaries.segmentOf(PARTITION, 7)));
 
+  @SuppressWarnings("this-escape") // Only tests call the supplier.
   private final Model model = new Model(this::storage);
+
   private final TableId id = TableId.random();
   private CheckedReads reads;
 

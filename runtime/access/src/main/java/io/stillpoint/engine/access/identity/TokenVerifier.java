@@ -72,7 +72,7 @@ public final class TokenVerifier implements WebIdentities {
     }
     KeyEndpoint endpoint = new KeyEndpoint(issuer.url(), keys.jwksUrl(), keys.certificates());
     return caches.computeIfAbsent(
-        issuer, unused -> new KeyCache(issuer.url(), endpoint::fetch, clock, waiters));
+        issuer, _ -> new KeyCache(issuer.url(), endpoint::fetch, clock, waiters));
   }
 
   /** Drops the keys and the problems of issuers that were removed. */

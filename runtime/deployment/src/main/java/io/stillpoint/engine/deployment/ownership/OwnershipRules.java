@@ -40,36 +40,34 @@ public final class OwnershipRules {
   private static Code byObservation(Evidence evidence) {
     Observation seen = evidence.observation();
     boolean possibleClone = evidence.standing() == Standing.POSSIBLE_CLONE;
-    if (seen instanceof Observation.Unopened) {
-      return Code.OURS;
-    } else if (seen instanceof Observation.NoDatabase missing) {
-      return switch (missing.expected()) {
-        case NOTHING -> Code.OURS;
-        case TABLES -> Code.TABLES_MISSING;
-        case METADATA_STORE -> possibleClone ? Code.CLONE_LOST_HOME : Code.WRONG_HOME;
-      };
-    } else if (seen instanceof Observation.HomeId home) {
-      return possibleClone ? forHomeOfPossibleClone(home) : forHome(home);
-    } else if (seen instanceof Observation.Membership membership) {
-      return membership.ours() ? Code.OURS : Code.OTHER_DEPLOYMENT;
-    } else if (seen instanceof Observation.Proposed proposed) {
-      return proposed.holdsData() && !proposed.hasStamp() ? Code.OUTDATED_SETTINGS : Code.OURS;
-    } else if (seen instanceof Observation.Unregistered first) {
-      return unlessStrangers(
-          first.strangers(), first.lacksItsTables() ? Code.NONE_OF_ITS_TABLES : Code.OURS);
-    } else if (seen instanceof Observation.HasStamp stamped) {
-      return unlessStrangers(stamped.strangers(), forAddress(stamped.address()));
-    } else if (seen instanceof Observation.LacksStamp lacking) {
-      // The other database may be the original, on which a choice would start a timeline.
-      return possibleClone && !lacking.registeredAddress()
-          ? Code.FOLDER_OF_CLONE
-          : forMissingStamp(lacking);
-    } else if (seen instanceof Observation.DefaultStore) {
-      return Code.AWAITING_SETTINGS;
-    } else if (seen instanceof Observation.Store store) {
-      return evidence.role() == Role.PRIVATE_STORE ? forPrivateStore(store) : forSharedStore(store);
-    }
-    return Code.UNVERIFIABLE;
+    return switch (seen) {
+      case Observation.Unopened _ -> Code.OURS;
+      case Observation.NoDatabase missing ->
+          switch (missing.expected()) {
+            case NOTHING -> Code.OURS;
+            case TABLES -> Code.TABLES_MISSING;
+            case METADATA_STORE -> possibleClone ? Code.CLONE_LOST_HOME : Code.WRONG_HOME;
+          };
+      case Observation.HomeId home -> possibleClone ? forHomeOfPossibleClone(home) : forHome(home);
+      case Observation.Membership membership ->
+          membership.ours() ? Code.OURS : Code.OTHER_DEPLOYMENT;
+      case Observation.Proposed proposed ->
+          proposed.holdsData() && !proposed.hasStamp() ? Code.OUTDATED_SETTINGS : Code.OURS;
+      case Observation.Unregistered first ->
+          unlessStrangers(
+              first.strangers(), first.lacksItsTables() ? Code.NONE_OF_ITS_TABLES : Code.OURS);
+      case Observation.HasStamp stamped ->
+          unlessStrangers(stamped.strangers(), forAddress(stamped.address()));
+      case Observation.LacksStamp lacking ->
+          // The other database may be the original, on which a choice would start a timeline.
+          possibleClone && !lacking.registeredAddress()
+              ? Code.FOLDER_OF_CLONE
+              : forMissingStamp(lacking);
+      case Observation.DefaultStore _ -> Code.AWAITING_SETTINGS;
+      case Observation.Store store ->
+          evidence.role() == Role.PRIVATE_STORE ? forPrivateStore(store) : forSharedStore(store);
+      case Observation.Incomplete _ -> Code.UNVERIFIABLE;
+    };
   }
 
   private static Code forHome(Observation.HomeId home) {

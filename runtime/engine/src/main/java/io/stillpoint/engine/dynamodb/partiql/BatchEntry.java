@@ -175,23 +175,22 @@ final class BatchEntry {
   }
 
   private ServiceException translate(RuntimeException e) {
-    if (e instanceof ServiceException service) {
-      return service;
-    } else if (e instanceof TransientException || e instanceof StaleRevisionException) {
-      return ServiceException.of(ErrorType.SERVICE_UNAVAILABLE, e);
-    } else if (e instanceof LimitExceededException || e instanceof UnsupportedException) {
-      return ServiceException.validation(Throwables.message(e));
-    } else if (e instanceof TableNotFoundException) {
-      return TableDirectory.notFound();
-    } else if (e instanceof DamagedEntryException) {
-      return ServiceException.of(ErrorType.INTERNAL_SERVER_ERROR, e);
-    } else if (e instanceof StorageException) {
-      LOG.warn("A statement of a batch on table '{}' failed", bound().table().name(), e);
-      return new ServiceException(
-          ErrorType.INTERNAL_SERVER_ERROR,
-          "The statement may or may not have been applied. Read the item before you send it again.");
-    }
-    throw e;
+    return switch (e) {
+      case ServiceException service -> service;
+      case TransientException _, StaleRevisionException _ ->
+          ServiceException.of(ErrorType.SERVICE_UNAVAILABLE, e);
+      case LimitExceededException _, UnsupportedException _ ->
+          ServiceException.validation(Throwables.message(e));
+      case TableNotFoundException _ -> TableDirectory.notFound();
+      case DamagedEntryException _ -> ServiceException.of(ErrorType.INTERNAL_SERVER_ERROR, e);
+      case StorageException _ -> {
+        LOG.warn("A statement of a batch on table '{}' failed", bound().table().name(), e);
+        yield new ServiceException(
+            ErrorType.INTERNAL_SERVER_ERROR,
+            "The statement may or may not have been applied. Read the item before you send it again.");
+      }
+      default -> throw e;
+    };
   }
 
   /**

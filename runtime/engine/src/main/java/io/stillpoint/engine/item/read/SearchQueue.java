@@ -27,8 +27,7 @@ final class SearchQueue {
     Turn turn = new Turn(table, new CompletableFuture<>());
     turns.addFirst(turn);
     startNext(table);
-    var unused =
-        turn.ready().completeOnTimeout(false, deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+    var _ = turn.ready().completeOnTimeout(false, deadline.remainingNanos(), TimeUnit.NANOSECONDS);
     return turn;
   }
 

@@ -25,13 +25,12 @@ public final class MaintenanceWrites {
       throw WriteCommitter.paused(table);
     }
     CommitOutcome outcome = Commits.commit(storage, WritePlan.of(table, changes).batch(), deadline);
-    if (outcome instanceof CommitOutcome.Applied) {
-      return List.of();
-    } else if (outcome instanceof CommitOutcome.Mismatch mismatch) {
-      return mismatch.failed().keySet().stream().map(changes::get).toList();
-    } else if (outcome instanceof CommitOutcome.Unknown unknown) {
-      throw new OutcomeUnknownException(unknown.reason());
-    }
-    throw Commits.notApplied(table.instance(), outcome);
+    return switch (outcome) {
+      case CommitOutcome.Applied _ -> List.of();
+      case CommitOutcome.Mismatch mismatch ->
+          mismatch.failed().keySet().stream().map(changes::get).toList();
+      case CommitOutcome.Unknown unknown -> throw new OutcomeUnknownException(unknown.reason());
+      default -> throw Commits.notApplied(table.instance(), outcome);
+    };
   }
 }

@@ -311,30 +311,33 @@ final class OptimisticCommit {
   }
 
   private CompletionStage<WritePlan> conclude(WritePlan plan, CommitOutcome outcome) {
-    if (outcome instanceof CommitOutcome.Applied applied) {
-      plan.addOldImages(applied);
-      return Stages.completed(plan);
-    } else if (outcome instanceof CommitOutcome.Mismatch mismatch) {
-      Set<Integer> changed = refresh(plan, mismatch);
-      if (combined.deadline().hasPassed()) {
-        // A first attempt only guesses at the deletion notes and the token, so that is no conflict.
-        throw changed.isEmpty() && conflicts == 0
-            ? Commits.notApplied(
-                firstWrites.get(0).table().instance(),
-                new CommitOutcome.Transient("the deadline passed before the second attempt"))
-            : new WriteConflictException(changed);
+    return switch (outcome) {
+      case CommitOutcome.Applied applied -> {
+        plan.addOldImages(applied);
+        yield Stages.completed(plan);
       }
-      if (!changed.isEmpty()) {
-        contended = changed;
-        combined.members().forEach(PendingWrite::beginRetry);
+      case CommitOutcome.Mismatch mismatch -> {
+        Set<Integer> changed = refresh(plan, mismatch);
+        if (combined.deadline().hasPassed()) {
+          // A first attempt only guesses at the deletion notes and the token, which is no conflict.
+          throw changed.isEmpty() && conflicts == 0
+              ? Commits.notApplied(
+                  firstWrites.get(0).table().instance(),
+                  new CommitOutcome.Transient("the deadline passed before the second attempt"))
+              : new WriteConflictException(changed);
+        }
+        if (!changed.isEmpty()) {
+          contended = changed;
+          combined.members().forEach(PendingWrite::beginRetry);
+        }
+        conflicts++;
+        storedIsUnverified = false;
+        yield attemptOnSuitableThread();
       }
-      conflicts++;
-      storedIsUnverified = false;
-      return attemptOnSuitableThread();
-    } else if (outcome instanceof CommitOutcome.Unknown unknown) {
-      return CommitProof.require(storage, plan.batch(), unknown).thenApply(proved -> plan);
-    }
-    throw Commits.notApplied(firstWrites.get(0).table().instance(), outcome);
+      case CommitOutcome.Unknown unknown ->
+          CommitProof.require(storage, plan.batch(), unknown).thenApply(_ -> plan);
+      default -> throw Commits.notApplied(firstWrites.get(0).table().instance(), outcome);
+    };
   }
 
   /**

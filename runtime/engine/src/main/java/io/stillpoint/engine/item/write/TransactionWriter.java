@@ -169,7 +169,7 @@ public final class TransactionWriter {
             // The request may have failed only because it has already been applied.
             return token
                 .requireUnused(storage, context.deadline())
-                .thenCompose(unused -> CompletableFuture.failedStage(failure));
+                .thenCompose(_ -> CompletableFuture.failedStage(failure));
           }
           throw failure;
         });

@@ -174,23 +174,25 @@ final class IndexSink implements Sink {
       changes.add(raise);
       Batch batch = new Batch(WriteId.fresh(), List.of(target.at()), changes);
       CommitOutcome outcome = Commits.commit(target.storage(), batch, TableData.defaultDeadline());
-      if (outcome instanceof CommitOutcome.Applied) {
-        reached.put(watermark.key(), watermark.value() + 1);
-        return watermark.after(raise, batch.writeId());
-      } else if (outcome instanceof CommitOutcome.Mismatch mismatch) {
-        if (mismatch.failed().containsKey(changes.size() - 1)) {
-          throw new StaleRevisionException("The watermark of the backfill has changed", 0);
+      switch (outcome) {
+        case CommitOutcome.Applied _ -> {
+          reached.put(watermark.key(), watermark.value() + 1);
+          return watermark.after(raise, batch.writeId());
         }
-        remaining = currentItems(planned, mismatch);
-        if (remaining.size() > SMALL_COMMIT) {
-          // A client may change an item faster than a large commit can be repeated.
-          return commitInSmallParts(remaining, watermark);
+        case CommitOutcome.Mismatch mismatch -> {
+          if (mismatch.failed().containsKey(changes.size() - 1)) {
+            throw new StaleRevisionException("The watermark of the backfill has changed", 0);
+          }
+          remaining = currentItems(planned, mismatch);
+          if (remaining.size() > SMALL_COMMIT) {
+            // A client may change an item faster than a large commit can be repeated.
+            return commitInSmallParts(remaining, watermark);
+          }
         }
-      } else if (outcome instanceof CommitOutcome.Unknown unknown) {
-        // A late commit is harmless: it is conditional on the write IDs and the revision.
-        throw new OutcomeUnknownException(unknown.reason());
-      } else {
-        throw Commits.notApplied(target.instance(), outcome);
+        case CommitOutcome.Unknown unknown ->
+            // A late commit is harmless: it is conditional on the write IDs and the revision.
+            throw new OutcomeUnknownException(unknown.reason());
+        default -> throw Commits.notApplied(target.instance(), outcome);
       }
     }
   }

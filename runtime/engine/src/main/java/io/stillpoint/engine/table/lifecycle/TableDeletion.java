@@ -7,7 +7,6 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.TableState;
@@ -122,7 +121,7 @@ final class TableDeletion {
                 sealed.spaces(),
                 attempt.deadline());
       } else {
-        Optional<StoredTable> unused =
+        var _ =
             lease.service().delete(new TableRevision(intent.table(), revision), attempt.deadline());
       }
       deletions.put(qualifiedName(intent.definition()), intent);

@@ -238,8 +238,7 @@ public final class TransitionScheduler implements AutoCloseable {
   private void recordProblem(TableKey key, RuntimeException failure) {
     String problem = String.valueOf(failure.getMessage());
     pending.computeIfPresent(
-        key,
-        (unused, known) -> new Transition(known.instance(), known.table(), Optional.of(problem)));
+        key, (_, known) -> new Transition(known.instance(), known.table(), Optional.of(problem)));
   }
 
   /** Returns the transitions whose last attempt on this server failed. Does not block. */

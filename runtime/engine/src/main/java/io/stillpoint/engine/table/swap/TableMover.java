@@ -381,7 +381,7 @@ final class TableMover {
     if (table.progress.run.isEmpty()) {
       // An interrupted creation may have reserved the name invisibly. Completing it lets the next
       // step delete it.
-      Optional<LocatedTable> unused = TargetProvisioner.create(table);
+      var _ = TargetProvisioner.create(table);
       table.startRun();
       return;
     }

@@ -40,13 +40,14 @@ public final class CallCounters {
 
   /** Records the outcome of a call that was already counted as answered. */
   void amend(String operation, CallOutcome outcome) {
-    if (outcome == CallOutcome.ERROR) {
-      counter(operation).errors.increment();
-    } else if (outcome == CallOutcome.WRONG) {
-      counter(operation).errors.increment();
-      counter(operation).wrong.increment();
-    } else if (outcome == CallOutcome.UNANSWERED) {
-      counter(operation).unanswered.increment();
+    switch (outcome) {
+      case CallOutcome.ERROR -> counter(operation).errors.increment();
+      case CallOutcome.WRONG -> {
+        counter(operation).errors.increment();
+        counter(operation).wrong.increment();
+      }
+      case CallOutcome.UNANSWERED -> counter(operation).unanswered.increment();
+      default -> {}
     }
   }
 

@@ -394,7 +394,7 @@ public final class GuardedStorage implements StorageEngine {
 
     @Override
     public void close() {
-      Void unused =
+      Void _ =
           read(
               "unlock",
               deadline,

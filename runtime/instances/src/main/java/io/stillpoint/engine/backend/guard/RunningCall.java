@@ -66,7 +66,7 @@ final class RunningCall {
   synchronized void detachThread() {
     if (canceled && thread != null) {
       // Clear the interrupt so that it does not affect the thread's next task.
-      boolean unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     }
     thread = null;
   }

@@ -42,14 +42,12 @@ final class SdkExpressions {
   }
 
   private @Nullable String condition(String hash, Condition source) {
-    if (source instanceof Condition.Absent) {
-      return "attribute_not_exists(" + name(hash) + ")";
-    } else if (source instanceof Condition.Exists) {
-      return "attribute_exists(" + name(hash) + ")";
-    } else if (source instanceof Condition.Equal equal) {
-      return name(equal.attribute()) + " = " + value(equal.value());
-    }
-    return null;
+    return switch (source) {
+      case Condition.Absent _ -> "attribute_not_exists(" + name(hash) + ")";
+      case Condition.Exists _ -> "attribute_exists(" + name(hash) + ")";
+      case Condition.Equal equal -> name(equal.attribute()) + " = " + value(equal.value());
+      default -> null;
+    };
   }
 
   private String update(Mutation.Update source) {

@@ -31,44 +31,43 @@ final class SdkWrites {
     var expressions = new SdkExpressions(table.hash(), write.mutation(), write.condition());
     var onFailure = onFailure(write.condition());
     ReturnValue returns = ReturnValue.fromValue(write.returns().name());
-    Map<String, AttributeValue> returned;
-    if (write.mutation() instanceof Mutation.Put put) {
-      returned =
-          sdk.putItem(r ->
-                  r.tableName(table.name())
-                      .item(SdkItems.item(table, write.key(), put.image()))
-                      .conditionExpression(expressions.condition())
-                      .expressionAttributeNames(expressions.names())
-                      .expressionAttributeValues(expressions.values())
-                      .returnValues(returns)
-                      .returnValuesOnConditionCheckFailure(onFailure))
-              .attributes();
-    } else if (write.mutation() instanceof Mutation.Delete) {
-      returned =
-          sdk.deleteItem(r ->
-                  r.tableName(table.name())
-                      .key(key)
-                      .conditionExpression(expressions.condition())
-                      .expressionAttributeNames(expressions.names())
-                      .expressionAttributeValues(expressions.values())
-                      .returnValues(returns)
-                      .returnValuesOnConditionCheckFailure(onFailure))
-              .attributes();
-    } else if (write.mutation() instanceof Mutation.Update) {
-      returned =
-          sdk.updateItem(r ->
-                  r.tableName(table.name())
-                      .key(key)
-                      .updateExpression(expressions.update())
-                      .conditionExpression(expressions.condition())
-                      .expressionAttributeNames(expressions.names())
-                      .expressionAttributeValues(expressions.values())
-                      .returnValues(returns)
-                      .returnValuesOnConditionCheckFailure(onFailure))
-              .attributes();
-    } else {
-      throw new IllegalArgumentException("A condition check requires a transaction: " + write);
-    }
+    Map<String, AttributeValue> returned =
+        switch (write.mutation()) {
+          case Mutation.Put put ->
+              sdk.putItem(r ->
+                      r.tableName(table.name())
+                          .item(SdkItems.item(table, write.key(), put.image()))
+                          .conditionExpression(expressions.condition())
+                          .expressionAttributeNames(expressions.names())
+                          .expressionAttributeValues(expressions.values())
+                          .returnValues(returns)
+                          .returnValuesOnConditionCheckFailure(onFailure))
+                  .attributes();
+          case Mutation.Delete _ ->
+              sdk.deleteItem(r ->
+                      r.tableName(table.name())
+                          .key(key)
+                          .conditionExpression(expressions.condition())
+                          .expressionAttributeNames(expressions.names())
+                          .expressionAttributeValues(expressions.values())
+                          .returnValues(returns)
+                          .returnValuesOnConditionCheckFailure(onFailure))
+                  .attributes();
+          case Mutation.Update _ ->
+              sdk.updateItem(r ->
+                      r.tableName(table.name())
+                          .key(key)
+                          .updateExpression(expressions.update())
+                          .conditionExpression(expressions.condition())
+                          .expressionAttributeNames(expressions.names())
+                          .expressionAttributeValues(expressions.values())
+                          .returnValues(returns)
+                          .returnValuesOnConditionCheckFailure(onFailure))
+                  .attributes();
+          default ->
+              throw new IllegalArgumentException(
+                  "A condition check requires a transaction: " + write);
+        };
     return write.returns() == Returns.NONE ? Outcome.DONE : Outcome.ok(image(write, returned));
   }
 
@@ -91,39 +90,40 @@ final class SdkWrites {
     var onFailure = onFailure(write.condition());
     Map<String, AttributeValue> key = SdkItems.key(table, write.key());
     TransactWriteItem.Builder item = TransactWriteItem.builder();
-    if (write.mutation() instanceof Mutation.Put put) {
-      item.put(p ->
-          p.tableName(table.name())
-              .item(SdkItems.item(table, write.key(), put.image()))
-              .conditionExpression(expressions.condition())
-              .expressionAttributeNames(expressions.names())
-              .expressionAttributeValues(expressions.values())
-              .returnValuesOnConditionCheckFailure(onFailure));
-    } else if (write.mutation() instanceof Mutation.Delete) {
-      item.delete(d ->
-          d.tableName(table.name())
-              .key(key)
-              .conditionExpression(expressions.condition())
-              .expressionAttributeNames(expressions.names())
-              .expressionAttributeValues(expressions.values())
-              .returnValuesOnConditionCheckFailure(onFailure));
-    } else if (write.mutation() instanceof Mutation.Update) {
-      item.update(u ->
-          u.tableName(table.name())
-              .key(key)
-              .updateExpression(expressions.update())
-              .conditionExpression(expressions.condition())
-              .expressionAttributeNames(expressions.names())
-              .expressionAttributeValues(expressions.values())
-              .returnValuesOnConditionCheckFailure(onFailure));
-    } else {
-      item.conditionCheck(c ->
-          c.tableName(table.name())
-              .key(key)
-              .conditionExpression(expressions.condition())
-              .expressionAttributeNames(expressions.names())
-              .expressionAttributeValues(expressions.values())
-              .returnValuesOnConditionCheckFailure(onFailure));
+    switch (write.mutation()) {
+      case Mutation.Put put ->
+          item.put(p ->
+              p.tableName(table.name())
+                  .item(SdkItems.item(table, write.key(), put.image()))
+                  .conditionExpression(expressions.condition())
+                  .expressionAttributeNames(expressions.names())
+                  .expressionAttributeValues(expressions.values())
+                  .returnValuesOnConditionCheckFailure(onFailure));
+      case Mutation.Delete _ ->
+          item.delete(d ->
+              d.tableName(table.name())
+                  .key(key)
+                  .conditionExpression(expressions.condition())
+                  .expressionAttributeNames(expressions.names())
+                  .expressionAttributeValues(expressions.values())
+                  .returnValuesOnConditionCheckFailure(onFailure));
+      case Mutation.Update _ ->
+          item.update(u ->
+              u.tableName(table.name())
+                  .key(key)
+                  .updateExpression(expressions.update())
+                  .conditionExpression(expressions.condition())
+                  .expressionAttributeNames(expressions.names())
+                  .expressionAttributeValues(expressions.values())
+                  .returnValuesOnConditionCheckFailure(onFailure));
+      default ->
+          item.conditionCheck(c ->
+              c.tableName(table.name())
+                  .key(key)
+                  .conditionExpression(expressions.condition())
+                  .expressionAttributeNames(expressions.names())
+                  .expressionAttributeValues(expressions.values())
+                  .returnValuesOnConditionCheckFailure(onFailure));
     }
     return item.build();
   }
