@@ -169,7 +169,7 @@ public final class Shell {
       for (CommandLine.Model.ArgSpec argument : parser.getParseResult().matchedArgs()) {
         if (argument.paramLabel().equals("TABLE")) {
           List<String> names = argument.stringValues().stream().map(account::unqualify).toList();
-          argument.setValue(argument.isMultiValue() ? names : names.get(names.size() - 1));
+          argument.setValue(argument.isMultiValue() ? names : names.getLast());
         }
       }
     }

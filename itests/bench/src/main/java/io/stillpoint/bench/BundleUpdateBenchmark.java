@@ -75,7 +75,7 @@ final class BundleUpdateBenchmark {
         Wrk.Result result =
             wrk.runDuring(
                 () -> output.addAll(server.shell().run("backend:update", jar.toString())));
-        report.line("%s", output.get(output.size() - 1));
+        report.line("%s", output.getLast());
         maxMillis = Math.max(maxMillis, result.maxMillis());
         report.line("update %d: slowest request %.0f ms; %s", i, result.maxMillis(), result);
       }

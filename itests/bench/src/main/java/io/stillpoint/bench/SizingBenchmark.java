@@ -136,7 +136,7 @@ record SizingBenchmark(WorkloadOptions options, Report report) {
   /** The archiver retries only every few seconds, so the time counts from its first file. */
   private void reportArchiver(List<File> files, long items, long resumed) {
     File first = files.get(0);
-    long end = files.get(files.size() - 1).lastModified();
+    long end = files.getLast().lastModified();
     if (files.size() < 3) {
       report.line(
           "archiver, alone: at least %,.0f items/s (a lower bound); a longer --duration gives its rate",

@@ -153,7 +153,7 @@ record VectorBenchmark(Report report, Scratch folder, String backend, List<Size>
     try (BackendInstance instance = open.call()) {
       for (Size size : sizes) {
         tables.add(BulkLoader.table(instance.storage(), size.table()));
-        loadIndex(instance.storage(), tables.get(tables.size() - 1), size);
+        loadIndex(instance.storage(), tables.getLast(), size);
       }
     }
     return tables;

@@ -34,6 +34,6 @@ public record QueryResult(List<BsonDocument> documents, long cursorId) {
 
   /** Returns the ID of the last document. The result must not be empty. */
   public String lastId() {
-    return Documents.id(documents.get(documents.size() - 1));
+    return Documents.id(documents.getLast());
   }
 }

@@ -133,7 +133,7 @@ final class Migrations {
 
   /** Returns the schema version that this release writes, which is also the newest it can read. */
   static int latestVersion() {
-    return ALL.get(ALL.size() - 1).version();
+    return ALL.getLast().version();
   }
 
   /**
@@ -173,7 +173,7 @@ final class Migrations {
   static void apply(
       Connection connection, Address address, List<Migration> migrations, UpgradeGate gate)
       throws SQLException, DatabaseException {
-    int target = migrations.get(migrations.size() - 1).version();
+    int target = migrations.getLast().version();
     boolean begun = false;
     for (Migration migration : migrations) {
       connection.setAutoCommit(false);
@@ -333,8 +333,7 @@ final class Migrations {
     }
     int version = Integer.parseInt(stored);
     FormatRange readable =
-        new FormatRange(
-            migrations.get(0).version(), migrations.get(migrations.size() - 1).version());
+        new FormatRange(migrations.get(0).version(), migrations.getLast().version());
     Optional<String> refusal = readable.refusal("The " + address.location(), version);
     if (refusal.isPresent()) {
       throw new DatabaseException(refusal.get(), false, null);

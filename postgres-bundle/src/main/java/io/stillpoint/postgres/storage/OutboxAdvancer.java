@@ -79,7 +79,7 @@ final class OutboxAdvancer {
     if (tables.size() > MAX_TABLES) {
       tables.clear();
     }
-    Change last = deletes.get(deletes.size() - 1);
+    Change last = deletes.getLast();
     Progress progress = tables.computeIfAbsent(last.table(), table -> new Progress());
     progress.deletedRows += deletes.size();
     if (!progress.advancing && progress.deletedRows >= ROWS_PER_ADVANCE << progress.doublings) {

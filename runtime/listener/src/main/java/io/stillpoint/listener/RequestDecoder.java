@@ -77,7 +77,7 @@ public final class RequestDecoder extends HttpRequestDecoder {
       rejected = true;
     } else if (!lines.isValid() || (first instanceof HttpRequest head && !hasClearLength(head))) {
       reject(first, out);
-    } else if (out.get(out.size() - 1) instanceof LastHttpContent) {
+    } else if (out.getLast() instanceof LastHttpContent) {
       lines.expectRequestLine();
     }
   }

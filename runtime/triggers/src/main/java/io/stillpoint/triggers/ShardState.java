@@ -71,8 +71,7 @@ record ShardState(
   ShardState afterDelivery(List<Event.Part> records) {
     long filtered = records.stream().mapToLong(Event.Part::filteredBefore).sum();
     return movedTo(
-        records.get(records.size() - 1).end(),
-        tally.plusDelivered(records.size()).plusFiltered(filtered));
+        records.getLast().end(), tally.plusDelivered(records.size()).plusFiltered(filtered));
   }
 
   ShardState afterDeadLetter(Event.Part record) {

@@ -78,7 +78,7 @@ public final class Migrations {
 
   /** Returns the schema version that this code writes, which is also the newest it can read. */
   public static int newest() {
-    return ALL.get(ALL.size() - 1).version();
+    return ALL.getLast().version();
   }
 
   /**
@@ -103,8 +103,7 @@ public final class Migrations {
   private static void requireReadable(int current, List<Migration> migrations, String location)
       throws DatabaseException {
     FormatRange readable =
-        new FormatRange(
-            migrations.get(0).version(), migrations.get(migrations.size() - 1).version());
+        new FormatRange(migrations.get(0).version(), migrations.getLast().version());
     Optional<String> refusal = readable.refusal(location, current);
     if (refusal.isPresent()) {
       throw new DatabaseException(refusal.get(), true, null);

@@ -38,6 +38,6 @@ public record Samples(List<Double> values) {
   }
 
   public double max() {
-    return values.get(values.size() - 1);
+    return values.getLast();
   }
 }

@@ -37,7 +37,7 @@ public final class KeyRows implements SecretsInUse {
     try (Lease<CoordinationStore> lease = metadata.lease()) {
       List<VersionedRow> page;
       do {
-        String after = rows.isEmpty() ? "" : rows.get(rows.size() - 1).key();
+        String after = rows.isEmpty() ? "" : rows.getLast().key();
         page = Rows.of(lease.service()).list(COLLECTION, after, PAGE_SIZE, deadline);
         rows.addAll(page);
       } while (page.size() == PAGE_SIZE);

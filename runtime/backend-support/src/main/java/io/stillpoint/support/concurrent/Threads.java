@@ -70,6 +70,6 @@ public final class Threads {
     Runtime runtime = Runtime.getRuntime();
     long affordable =
         Math.min(runtime.availableProcessors() / 2, runtime.maxMemory() / (128 << 20));
-    return (int) Math.max(2, Math.min(8, affordable));
+    return Math.clamp(affordable, 2, 8);
   }
 }

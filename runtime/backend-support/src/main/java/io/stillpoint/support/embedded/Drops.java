@@ -57,7 +57,7 @@ final class Drops {
           !marks.isEmpty();
           marks = keys(from, Layout.DROPS)) {
         drop(marks);
-        from = marks.get(marks.size() - 1).next();
+        from = marks.getLast().next();
       }
     } catch (RuntimeException e) {
       if (!store.isStopped()) {
@@ -75,7 +75,7 @@ final class Drops {
       // Each scan resumes behind the last, because an LSM store steps over deleted keys slowly.
       for (List<Bytes> keys = keys(prefix, prefix);
           !keys.isEmpty();
-          keys = keys(keys.get(keys.size() - 1).next(), prefix)) {
+          keys = keys(keys.getLast().next(), prefix)) {
         keys.forEach(key -> deletes.add(new Write(key, null)));
         if (deletes.size() >= KEYS_PER_WRITE) {
           store.write(List.copyOf(deletes));

@@ -232,7 +232,7 @@ record Archive(
   }
 
   Cycle newest() {
-    return cycles.get(cycles.size() - 1);
+    return cycles.getLast();
   }
 
   /** Returns empty until the first base is usable, and after the whole archive has expired. */

@@ -130,7 +130,7 @@ final class ArchivePass {
       current = current.successor(now);
     } else {
       // It is added again below, with this pass's files.
-      cycles.remove(cycles.size() - 1);
+      cycles.removeLast();
     }
     long started = TimeUnit.MILLISECONDS.toMicros(current.started());
     Instant ready =

@@ -103,8 +103,8 @@ record ClockFaults(List<Period> faults, List<Period> leaps) {
             .filter(start -> start.isBefore(lead.from()))
             .orElse(lead.from());
     List<Period> kept = new ArrayList<>(faults);
-    while (!kept.isEmpty() && !kept.get(kept.size() - 1).to().isBefore(from)) {
-      from = Collections.min(List.of(from, kept.remove(kept.size() - 1).from()));
+    while (!kept.isEmpty() && !kept.getLast().to().isBefore(from)) {
+      from = Collections.min(List.of(from, kept.removeLast().from()));
     }
     kept.add(new Period(from, lead.from().plus(TOLERANCE)));
     return new ClockFaults(List.copyOf(kept), leaps);

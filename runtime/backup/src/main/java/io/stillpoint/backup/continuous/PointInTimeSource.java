@@ -60,7 +60,7 @@ final class PointInTimeSource implements ItemSource {
     for (ArchiveFile file : files) {
       // LatestVersions takes two bits for each version that a file's name declares.
       limit.charge(file.count() / 4);
-      offsets.add(Math.addExact(offsets.get(offsets.size() - 1), file.count()));
+      offsets.add(Math.addExact(offsets.getLast(), file.count()));
     }
     versions = new LatestVersions(offsets.get(files.size()));
   }

@@ -74,7 +74,7 @@ final class SpillFile implements AutoCloseable {
     if (partitions.isEmpty()) {
       return false;
     }
-    Partition partition = partitions.remove(partitions.size() - 1);
+    Partition partition = partitions.removeLast();
     for (long offset : partition.offsets()) {
       read(
           ByteBuffer.wrap(

@@ -269,7 +269,7 @@ final class TableRecovery {
     if (jobs.isEmpty()) {
       return step(Action.BLOCKED, "Its restore has just ended. See job:list, and try again.");
     }
-    jobId = jobs.get(jobs.size() - 1).id();
+    jobId = jobs.getLast().id();
     return step(Action.RESTORING, List.of());
   }
 

@@ -72,7 +72,7 @@ public abstract class Check implements AutoCloseable {
   /** Moves the scan past some entries. */
   protected final void advance(int space, List<Entry> entries) {
     if (!entries.isEmpty()) {
-      from = entries.get(entries.size() - 1).key().next();
+      from = entries.getLast().key().next();
       result = result.withItems(result.items() + (space == Spaces.ITEMS ? entries.size() : 0));
     }
   }

@@ -147,7 +147,7 @@ public final class Metadata {
       if (page.size() < PAGE_SIZE) {
         return values;
       }
-      last = page.get(page.size() - 1).key();
+      last = page.getLast().key();
     }
   }
 }

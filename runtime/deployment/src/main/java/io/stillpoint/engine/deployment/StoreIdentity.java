@@ -145,7 +145,7 @@ record StoreIdentity(
 
   /** Returns the nonce of the last move, or the deployment ID if the store has never moved. */
   String position() {
-    return moves.isEmpty() ? deployment : moves.get(moves.size() - 1);
+    return moves.isEmpty() ? deployment : moves.getLast();
   }
 
   /** Returns whether this store is at a position, or has moved on from there. */

@@ -296,7 +296,7 @@ final class NoticeBoard {
       if (!page.more()) {
         return entries;
       }
-      rest = rest.after(entries.get(entries.size() - 1).key().sort());
+      rest = rest.after(entries.getLast().key().sort());
     }
   }
 

@@ -51,7 +51,7 @@ public final class SwapRecords {
   public List<SwapRecord> listAll() {
     List<SwapRecord> all = new ArrayList<>();
     while (true) {
-      String after = all.isEmpty() ? "" : all.get(all.size() - 1).key();
+      String after = all.isEmpty() ? "" : all.getLast().key();
       List<VersionedRow> page =
           call((rows, deadline) -> rows.list(COLLECTION, after, PAGE_SIZE, deadline));
       page.forEach(row -> all.add(decode(row)));

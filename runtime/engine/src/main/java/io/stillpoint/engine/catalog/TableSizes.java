@@ -182,8 +182,7 @@ public final class TableSizes implements AutoCloseable {
       Sizes sizes = measure(table, deadline);
       long now = clock.nanoTime();
       int factor = sizes.items().equals(EMPTY) ? EMPTY_COST_FACTOR : COST_FACTOR;
-      long ttlNanos =
-          Math.max(MIN_TTL.toNanos(), Math.min(MAX_TTL.toNanos(), factor * (now - start)));
+      long ttlNanos = Math.clamp(factor * (now - start), MIN_TTL.toNanos(), MAX_TTL.toNanos());
       Measurement result = new Measurement(sizes, table.definition().lineage(), now + ttlNanos);
       measurements.put(id, result);
       return result;

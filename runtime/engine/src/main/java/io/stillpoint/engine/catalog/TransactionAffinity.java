@@ -158,7 +158,7 @@ public final class TransactionAffinity {
         if (page.size() < PAGE_SIZE) {
           return pairs;
         }
-        after = page.get(page.size() - 1).key();
+        after = page.getLast().key();
       }
     }
   }

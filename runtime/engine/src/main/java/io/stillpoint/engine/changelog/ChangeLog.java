@@ -297,7 +297,7 @@ public record ChangeLog(
                 .map(entry ->
                     Change.delete(table.id(), space, entry.key(), Expectation.unchanged(entry)))
                 .toList());
-    return failed.isEmpty() ? entries.get(entries.size() - 1).key().next() : from;
+    return failed.isEmpty() ? entries.getLast().key().next() : from;
   }
 
   private ServiceException inUse() {

@@ -149,7 +149,7 @@ final class SequencerPass {
     List<Entry> keys = new ArrayList<>(page.entries());
     int firstBatchSize = keys.isEmpty() ? 0 : OutboxKey.of(keys.get(0)).count();
     while (page.more() && keys.size() < firstBatchSize) {
-      SortRange rest = range.after(keys.get(keys.size() - 1).key().sort());
+      SortRange rest = range.after(keys.getLast().key().sort());
       page = log.outbox(rest, false, firstBatchSize - keys.size(), Fetch.KEYS);
       keys.addAll(page.entries());
     }

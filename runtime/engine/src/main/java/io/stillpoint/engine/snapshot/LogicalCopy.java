@@ -110,7 +110,7 @@ public final class LogicalCopy extends PagedSnapshot {
     private Page readPage() {
       var page = new TableData(backends, budget, current).sizedPage(space, from, PAGE_ENTRIES);
       if (page.more()) {
-        from = page.entries().get(page.entries().size() - 1).key().next();
+        from = page.entries().getLast().key().next();
       }
       return new Page(new ArrayDeque<>(page.entries()), !page.more());
     }

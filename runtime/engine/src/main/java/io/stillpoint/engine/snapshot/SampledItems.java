@@ -117,7 +117,7 @@ final class SampledItems {
             table.at(), Spaces.ITEMS, range, PAGE_ENTRIES, PAGE_BYTES, Fetch.KEYS, true);
     List<Entry> page = Stages.await(storage.range(request, deadline)).entries();
     page.forEach(item -> awaited.put(item.key(), item.writeId()));
-    return page.isEmpty() ? null : page.get(page.size() - 1).key().partition();
+    return page.isEmpty() ? null : page.getLast().key().partition();
   }
 
   /**

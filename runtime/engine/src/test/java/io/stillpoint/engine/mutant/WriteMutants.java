@@ -17,20 +17,21 @@ final class WriteMutants {
   private static final String WITHOUT_PROOF = OUTCOMES + "returns500WithoutRetryForUnprovedOutcome";
   private static final String OTHER_ATTEMPT = OUTCOMES + "entryOfAnotherAttemptIsNotProof";
   private static final String OWN_RESULTS = COMBINING + "commitsQueuedWritesTogetherWithOwnResults";
-  private static final String RESOLVE = "return CommitProof.require(";
+  private static final String RESOLVE = "CommitProof.require(";
 
   private WriteMutants() {}
 
   static List<Mutant> all() {
     return List.of(
         Mutant.ofEngine("retries after an unknown outcome", WITHOUT_PROOF, "DDB-12/sent-once")
-            .edit(COMMIT, RESOLVE, "if (conflicts++ == 0) { return attempt(plan()); } " + RESOLVE),
+            .edit(COMMIT, RESOLVE, "conflicts++ == 0 ? attempt(plan()) : " + RESOLVE),
         Mutant.ofEngine(
                 "repeats an applied write after an unknown outcome", PROVED, "DDB-12/proved")
             .edit(
                 COMMIT,
                 RESOLVE,
-                "Commits.commit(storage, plan().batch(), combined.deadline()); " + RESOLVE),
+                "Commits.commit(storage, plan().batch(), combined.deadline()) == null ? null : "
+                    + RESOLVE),
         Mutant.ofEngine("accepts any entry as proof", OTHER_ATTEMPT, "DDB-12/own-id")
             .edit(PROOF, " && entry.writeId().equals(batch.writeId())", ""),
         Mutant.ofEngine("reuses one write ID for all attempts", OTHER_ATTEMPT, "DDB-12/own-id")
@@ -81,7 +82,7 @@ final class WriteMutants {
             .edit(
                 COMMIT,
                 "conflicts++;",
-                "if (combined.hasSeveralMembers()) { return attempt(plan()).thenApply(next -> plan); }"),
+                "if (combined.hasSeveralMembers()) { yield attempt(plan()).thenApply(next -> plan); }"),
         Mutant.ofEngine(
                 "splits a combined write after an unknown outcome",
                 COMBINING + "returns500ToAllAfterUnknownOutcome",

@@ -50,7 +50,7 @@ public final class VectorScorer {
     double squares = VectorEntry.squaredNorm(bytes, offset);
     // A zero vector has no direction, and counts as orthogonal to every vector.
     double cosine = product == 0 ? 0 : product / Math.sqrt(squaredNorm * squares);
-    return Math.max(0, Math.min(2, 1 - cosine));
+    return Math.clamp(1 - cosine, 0, 2);
   }
 
   private double euclideanDistance(byte[] bytes, int offset) {

@@ -46,7 +46,7 @@ public record ChangeLogSettings(
   }
 
   public Optional<StreamDefinition> latestStream() {
-    return streams.isEmpty() ? Optional.empty() : Optional.of(streams.get(streams.size() - 1));
+    return streams.isEmpty() ? Optional.empty() : Optional.of(streams.getLast());
   }
 
   public Optional<StreamDefinition> enabledStream() {

@@ -94,7 +94,7 @@ public record InstanceProperties(
           flag(properties, BackendProperties.PURGES_DELETED_ENTRIES),
           choice(properties, BackendProperties.SCAN_ORDER, ScanOrder.TOKEN),
           Duration.ofMillis(Math.max(0, delay)),
-          Duration.ofMillis(Math.max(MIN_PAUSE_MILLIS, Math.min(MAX_PAUSE_MILLIS, pause))));
+          Duration.ofMillis(Math.clamp(pause, MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS)));
     }
   }
 

@@ -57,7 +57,7 @@ final class FilePlugins implements DeployWatcher.Deployer {
     String event =
         files.isEmpty()
             ? "the jar of " + bundle.orElse("no bundle") + " was removed from deploy/"
-            : "deploy/" + files.get(files.size() - 1).getFileName() + " was added";
+            : "deploy/" + files.getLast().getFileName() + " was added";
     try {
       runner
           .run("Deploy: " + event, () -> change(bundle, files), change -> change)

@@ -29,7 +29,7 @@ final class Wildcard {
   Wildcard(String pattern) {
     List<int[]> runs = split(pattern);
     first = runs.get(0);
-    last = runs.size() == 1 ? null : runs.get(runs.size() - 1);
+    last = runs.size() == 1 ? null : runs.getLast();
     for (int i = 1; i < runs.size() - 1; i++) {
       if (runs.get(i).length > 0) {
         middle.add(new Search(runs.get(i)));

@@ -84,9 +84,7 @@ record Input(Json.Obj object) {
   /** Returns an integer member clamped to the range of int, or the default if it is absent. */
   int clampedInt(String name, int defaultValue) {
     Long number = number(name);
-    return number == null
-        ? defaultValue
-        : (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, number));
+    return number == null ? defaultValue : Math.clamp(number, Integer.MIN_VALUE, Integer.MAX_VALUE);
   }
 
   /** Returns an enum member, or the default if it is absent. */

@@ -77,6 +77,6 @@ final class RolloutStart {
                 : own,
             proposed.started(),
             proposed.servers())
-        .following(superseded.get(superseded.size() - 1));
+        .following(superseded.getLast());
   }
 }

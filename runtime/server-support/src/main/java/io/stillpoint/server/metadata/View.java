@@ -110,7 +110,7 @@ record View(StorageEngine storage, TableRevision table, Header header)
     List<Entry> entries = new ArrayList<>();
     Page page;
     do {
-      EntryKey from = entries.isEmpty() ? null : entries.get(entries.size() - 1).key().next();
+      EntryKey from = entries.isEmpty() ? null : entries.getLast().key().next();
       page = page(new KeyRange.OfSpace(from, null), MAX_PAGE, deadline);
       entries.addAll(page.entries());
     } while (page.more());

@@ -196,7 +196,7 @@ public abstract class StoreExtremesContract extends CoordinationContractTest {
     requireSameList(
         "COORD-2/largest", rule, sources, publications().sources(id, defaultDeadline()));
 
-    PinnedRevision last = sources.get(sources.size() - 1);
+    PinnedRevision last = sources.getLast();
     VersionedRow row = keyValues().create("source", last.key(), Bytes.EMPTY, defaultDeadline());
     requireEqual(
         "COORD-2/last-source",

@@ -46,7 +46,7 @@ final class VariedMetadata {
     CoordinationStore store = instance.coordination();
     if (store != null) {
       if (!names.isEmpty()) {
-        finish(store, names.get(names.size() - 1));
+        finish(store, names.getLast());
       }
       String name = "Aa/é:% _" + names.size();
       names.add(name);

@@ -67,7 +67,7 @@ final class VariedTables {
   void change(StorageEngine storage) {
     writer = storage;
     if (!ids.isEmpty()) {
-      rewrite(ids.get(ids.size() - 1));
+      rewrite(ids.getLast());
     }
     TableId id =
         model

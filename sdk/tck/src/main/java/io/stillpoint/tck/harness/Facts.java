@@ -52,7 +52,7 @@ public final class Facts {
     List<Entry> entries = new ArrayList<>();
     Page page;
     do {
-      EntryKey from = entries.isEmpty() ? null : entries.get(entries.size() - 1).key().next();
+      EntryKey from = entries.isEmpty() ? null : entries.getLast().key().next();
       KeyRange range = new KeyRange.OfSpace(from, null);
       RangeRequest request =
           new RangeRequest(table, space, range, pageSize, 1 << 20, Fetch.VALUES, true);

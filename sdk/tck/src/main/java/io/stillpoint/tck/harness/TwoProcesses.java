@@ -89,7 +89,7 @@ public final class TwoProcesses {
     List<Long> written = new ArrayList<>();
     while (!done.get()) {
       attempt(instance, increment).ifPresent(written::add);
-      boolean isAlone = written.isEmpty() || written.get(written.size() - 1) == written.size();
+      boolean isAlone = written.isEmpty() || written.getLast() == written.size();
       if (isAlone) {
         // Leave the processor to the JVM that is starting.
         Wait.pause(Duration.ofMillis(50));
@@ -114,7 +114,7 @@ public final class TwoProcesses {
           Duration.ofSeconds(5),
           new Work.Goal(CONTESTED_INCREMENTS, CONTESTED_INCREMENTS),
           round -> {
-            OptionalLong uncontested = OptionalLong.of(written.get(written.size() - 1) + 1);
+            OptionalLong uncontested = OptionalLong.of(written.getLast() + 1);
             OptionalLong value = attempt(instance, increment);
             value.ifPresent(written::add);
             work.count("increments that met those of another process", !value.equals(uncontested));

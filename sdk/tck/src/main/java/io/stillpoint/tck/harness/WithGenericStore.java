@@ -202,7 +202,7 @@ final class WithGenericStore implements BackendUnderTest {
       List<Entry> entries = new ArrayList<>();
       Page page;
       do {
-        EntryKey from = entries.isEmpty() ? null : entries.get(entries.size() - 1).key().next();
+        EntryKey from = entries.isEmpty() ? null : entries.getLast().key().next();
         KeyRange range = new KeyRange.OfSpace(from, null);
         RangeRequest request =
             new RangeRequest(table, Spaces.ITEMS, range, 100, 1 << 20, Fetch.VALUES, true);

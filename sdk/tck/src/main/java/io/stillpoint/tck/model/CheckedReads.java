@@ -145,7 +145,7 @@ public final class CheckedReads {
     if (page.entries().isEmpty()) {
       return range;
     }
-    EntryKey last = page.entries().get(page.entries().size() - 1).key();
+    EntryKey last = page.entries().getLast().key();
     if (range instanceof KeyRange.OfPartition part) {
       SortRange rest =
           part.backwards() ? part.sorts().before(last.sort()) : part.sorts().after(last.sort());

@@ -165,7 +165,7 @@ final class Writes {
 
   private void load(List<Change> puts) {
     List<Entry> items = items(puts);
-    int space = puts.get(puts.size() - 1).space();
+    int space = puts.getLast().space();
     if (Spaces.isIndex(space)) {
       model.loadItems(tables.main(), space, items);
     } else {

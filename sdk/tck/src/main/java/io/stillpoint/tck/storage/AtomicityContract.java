@@ -254,7 +254,7 @@ public abstract class AtomicityContract extends ContractTest {
   private void raceAlter(List<Entry> items, Callable<Boolean> write, Duration delay)
       throws Exception {
     // Even a load that is written in chunks must not reach its last entry after the alter.
-    EntryKey last = items.get(items.size() - 1).key();
+    EntryKey last = items.getLast().key();
     AtomicReference<Expectation> afterAlter = new AtomicReference<>();
     race(
         "a large write",

@@ -109,7 +109,7 @@ public abstract class ExtremesContract extends ContractTest {
       reads.pages(id, space, EVERYTHING, Integer.MAX_VALUE);
       reads.pages(id, space, new KeyRange.OfPartition(wide, SortRange.ALL, true), 10_001);
       // To fill these pages, a backend without a segment index must pass over almost everything.
-      Bytes last = all.get(all.size() - 1).key().partition();
+      Bytes last = all.getLast().key().partition();
       reads.pages(
           id, space, new KeyRange.OfSpace(null, Boundaries.segmentOf(last, MAX_SEGMENTS)), 10_001);
       reads.pages(id, space, new KeyRange.OfSpace(null, Boundaries.segmentOf(last, 4)), 10_001);
@@ -231,7 +231,7 @@ public abstract class ExtremesContract extends ContractTest {
     if (isDurable()) {
       reopen();
     }
-    requireSnapshot(tables.get(tables.size() - 1), Spaces.ITEMS);
+    requireSnapshot(tables.getLast(), Spaces.ITEMS);
     requireSameList(
         "DDB-1/many-tables",
         "tables() lists all tables in order",

@@ -77,7 +77,7 @@ public abstract class LockContract extends ContractTest {
     assertInstanceOf(CommitOutcome.Applied.class, putConcurrently(key("free", "")).join());
     long millis = 4 * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
     work().count("waits that an unblocked commit would not outlast", millis <= MAX_BLOCKED_MILLIS);
-    return Math.min(MAX_BLOCKED_MILLIS, Math.max(MIN_BLOCKED_MILLIS, millis));
+    return Math.clamp(millis, MIN_BLOCKED_MILLIS, MAX_BLOCKED_MILLIS);
   }
 
   private static void requireBlocked(

@@ -100,7 +100,7 @@ public record Rollout(
 
   /** Returns the server that has, or last had, the turn in an active rollout. */
   public String currentServer() {
-    return servers.get(servers.size() - 1);
+    return servers.getLast();
   }
 
   public boolean isTurnOf(String server) {

@@ -85,7 +85,7 @@ public record History(
   }
 
   public Timeline current() {
-    return timelines.get(timelines.size() - 1);
+    return timelines.getLast();
   }
 
   /** Returns whether a timeline is the current one, or one that the current one supersedes. */

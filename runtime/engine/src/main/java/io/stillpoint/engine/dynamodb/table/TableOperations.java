@@ -275,7 +275,7 @@ public final class TableOperations implements TableApi {
       if (read.size() < LIST_PAGE_SIZE) {
         break;
       }
-      after = read.get(read.size() - 1).name();
+      after = read.getLast().name();
     }
     creating.stream()
         .filter(name -> name.compareTo(start) > 0 && visible.test(name))
@@ -284,7 +284,7 @@ public final class TableOperations implements TableApi {
     List<String> page = names.stream().limit(request.limit()).toList();
     JsonWriter out = new JsonWriter().object();
     if (more) {
-      out.member("LastEvaluatedTableName", page.get(page.size() - 1));
+      out.member("LastEvaluatedTableName", page.getLast());
     }
     out.name("TableNames").array();
     page.forEach(out::value);

@@ -125,7 +125,7 @@ public final class CollectionSizes {
             List<Entry> entries = page.entries();
             entries.forEach(entry -> bytes.add(EntryHeader.read(entry.value()).size()));
             if (page.more()) {
-              remaining.set(SortRange.ALL.after(entries.get(entries.size() - 1).key().sort()));
+              remaining.set(SortRange.ALL.after(entries.getLast().key().sort()));
             }
             return page.more();
           });

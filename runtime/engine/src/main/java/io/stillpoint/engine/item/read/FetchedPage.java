@@ -86,8 +86,7 @@ record FetchedPage(
   }
 
   private boolean isInLaterPage(EntryKey key) {
-    return page.more()
-        && precedesInPartition(page.entries().get(page.entries().size() - 1).key(), key);
+    return page.more() && precedesInPartition(page.entries().getLast().key(), key);
   }
 
   private boolean precedesInPartition(EntryKey first, EntryKey second) {

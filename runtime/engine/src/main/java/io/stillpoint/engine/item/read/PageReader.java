@@ -233,7 +233,7 @@ final class PageReader {
       remaining = null;
       return false;
     }
-    last = page.entries().get(page.entries().size() - 1);
+    last = page.entries().getLast();
     remaining = after(remaining, last);
     return true;
   }

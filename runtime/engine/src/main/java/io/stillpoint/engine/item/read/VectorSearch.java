@@ -161,8 +161,7 @@ final class VectorSearch {
         Stages.call(() -> storage.range(request, deadline)),
         (done, page) -> {
           unscored = page.entries();
-          remaining =
-              page.more() ? PageReader.after(range, unscored.get(unscored.size() - 1)) : null;
+          remaining = page.more() ? PageReader.after(range, unscored.getLast()) : null;
           return page.more() && !stop.hasPassed();
         });
   }

@@ -163,9 +163,7 @@ public final class TokenSweeper {
     if (!applied || deletes.size() < entries.size()) {
       tables.add(tracked);
     }
-    return page.more()
-        ? Optional.of(entries.get(entries.size() - 1).key().next())
-        : Optional.empty();
+    return page.more() ? Optional.of(entries.getLast().key().next()) : Optional.empty();
   }
 
   /** Returns whether all deletes were applied. */

@@ -16,7 +16,7 @@ public record Cursor(int scan, @Nullable EntryKey from) {
   /** Returns the position that follows a page read at this position. */
   public Cursor after(Page page) {
     return page.more()
-        ? new Cursor(scan, page.entries().get(page.entries().size() - 1).key().next())
+        ? new Cursor(scan, page.entries().getLast().key().next())
         : new Cursor(scan + 1, null);
   }
 }

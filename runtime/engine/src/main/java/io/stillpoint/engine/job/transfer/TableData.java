@@ -130,8 +130,7 @@ public record TableData(BackendDirectory backends, JobBudget budget, LocatedTabl
     boolean appended =
         copy.definition().capturesDirtyKeys()
             && page.size() >= MIN_APPENDED_ENTRIES
-            && withoutDirty(space, List.of(page.get(0), page.get(page.size() - 1)), pending)
-                .isEmpty();
+            && withoutDirty(space, List.of(page.get(0), page.getLast()), pending).isEmpty();
     return appended ? withoutDirty(space, page, pending) : page;
   }
 

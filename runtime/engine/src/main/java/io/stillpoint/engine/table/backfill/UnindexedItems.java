@@ -61,7 +61,7 @@ final class UnindexedItems implements Range<UnindexedItems.Position> {
           target.data().sizedPage(Spaces.ITEMS, position.from(), Math.min(limit, maxPageEntries));
       List<Entry> entries = page.entries();
       items = withoutIndexed(entries);
-      EntryKey next = page.more() ? entries.get(entries.size() - 1).key().next() : position.from();
+      EntryKey next = page.more() ? entries.getLast().key().next() : position.from();
       position = new Position(next, position.items() + entries.size(), !page.more());
     } while (items.isEmpty() && !position.complete() && !until.hasPassed());
     return new Batch<>(Spaces.ITEMS, items, position);

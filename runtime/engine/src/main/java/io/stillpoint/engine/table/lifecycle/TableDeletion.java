@@ -258,7 +258,7 @@ final class TableDeletion {
     if (!dropped || !deleteLeftoverCopies(intent)) {
       // Ask less often as the wait grows: another session can block a drop for hours.
       long millis = Duration.between(intent.due(), now).toMillis() / POLLS_PER_WAIT;
-      return now.plusMillis(Math.max(MIN_POLL_MILLIS, Math.min(millis, MAX_POLL_MILLIS)));
+      return now.plusMillis(Math.clamp(millis, MIN_POLL_MILLIS, MAX_POLL_MILLIS));
     }
     registry.remove(definition.account(), definition.name(), definition.id(), defaultDeadline());
     intents.onStep(Step.REGISTRY);

@@ -167,7 +167,7 @@ final class CatchUpPass {
       if (!page.more() || page.entries().isEmpty()) {
         return null;
       }
-      from = page.entries().get(page.entries().size() - 1).key().next();
+      from = page.entries().getLast().key().next();
       if (until.hasPassed()) {
         return from;
       }

@@ -403,7 +403,7 @@ final class TableMover {
       deletes.run(keys.size(), () -> copy.deleteUnchanged(Spaces.DIRTY, keys));
       table.progress.done += keys.size();
       // Reading from the start would step over the deleted keys again.
-      from = page.more() ? keys.get(keys.size() - 1).key().next() : null;
+      from = page.more() ? keys.getLast().key().next() : null;
     } while (page.more() && !until.hasPassed());
     return !page.more();
   }

@@ -65,7 +65,7 @@ final class SpanScan {
       List<Entry> entries = batch.page().entries();
       deleted += entries.size();
       if (batch.page().more() && !entries.isEmpty()) {
-        continueAfter(part, entries.get(entries.size() - 1).key());
+        continueAfter(part, entries.getLast().key());
       }
     } else if (outcome instanceof ExpiredItems.ReadFailed failed) {
       recordRead(part, failed.readTime());
@@ -78,7 +78,7 @@ final class SpanScan {
       oldestUndeleted = Math.min(oldestUndeleted, ExpiryIndex.expiryOf(entries.get(0).key()));
       // Every pass returns to this batch, so one damaged item must not hold up the later ones.
       if (failed.page().more()) {
-        continueAfter(part, entries.get(entries.size() - 1).key());
+        continueAfter(part, entries.getLast().key());
       }
     }
   }

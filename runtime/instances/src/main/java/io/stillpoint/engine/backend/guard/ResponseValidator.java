@@ -68,7 +68,7 @@ record ResponseValidator(ScanOrder order) {
     } else if (!isOrdered(entries, range.backwards())) {
       return "returned a range out of order";
     }
-    return isWithin(range, entries.get(0)) && isWithin(range, entries.get(entries.size() - 1))
+    return isWithin(range, entries.get(0)) && isWithin(range, entries.getLast())
         ? null
         : "returned an entry outside the requested range";
   }

@@ -66,8 +66,7 @@ final class ReadProbes {
     return List.of(
         new SortRange(ProbeData.hex("80"), null),
         new SortRange(Bytes.EMPTY, ProbeData.hex("6100")),
-        new SortRange(
-            ProbeData.hex("0000"), ProbeData.SORT_KEYS.get(ProbeData.SORT_KEYS.size() - 1)),
+        new SortRange(ProbeData.hex("0000"), ProbeData.SORT_KEYS.getLast()),
         new SortRange(ProbeData.hex("4100"), ProbeData.hex("8000")),
         new SortRange(ProbeData.hex("61"), ProbeData.hex("62")),
         new SortRange(ProbeData.hex("62"), ProbeData.hex("7f")));
@@ -86,7 +85,7 @@ final class ReadProbes {
 
   /** Backends tend to have a separate path for one key. */
   private void readSingles() {
-    Entry longest = ProbeData.ITEMS.get(ProbeData.ITEMS.size() - 1).item();
+    Entry longest = ProbeData.ITEMS.getLast().item();
     requireSame(List.of(longest), reader.read(List.of(address(Spaces.ITEMS, longest.key()))));
     Entry escaped = ProbeData.ITEMS.get(3).item();
     requireSame(List.of(escaped), reader.readEach(List.of(address(Spaces.ITEMS, escaped.key()))));

@@ -66,7 +66,7 @@ record TableReader(StorageEngine storage, TableRevision table, Deadline deadline
         return entries;
       }
       require(!page.entries().isEmpty(), "a range did not end");
-      rest = after(rest, entries.get(entries.size() - 1).key());
+      rest = after(rest, entries.getLast().key());
     }
   }
 
