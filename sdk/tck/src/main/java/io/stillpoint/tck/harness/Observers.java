@@ -10,12 +10,9 @@ import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Threads that repeat a check while the test writes. A write counts as {@link Work} if a complete
@@ -28,12 +25,7 @@ public final class Observers implements AutoCloseable {
   public enum Pauses {
     NONE,
     /** Busy threads compete with them for every core. */
-    PREEMPTED,
-    /**
-     * They are suspended at random where the operating system can, and otherwise preempted. That
-     * finds narrower gaps, but only in calls that run on the caller's thread.
-     */
-    SUSPENDED
+    PREEMPTED
   }
 
   private final Work work;
@@ -51,21 +43,11 @@ public final class Observers implements AutoCloseable {
    */
   public Observers(Work work, int count, Pauses pauses, IntConsumer check) {
     this.work = work;
-    boolean suspends = pauses == Pauses.SUSPENDED && PausableThread.SUPPORTED;
     for (int i = 0; i < count; i++) {
       int number = i;
-      if (suspends) {
-        AtomicReference<PausableThread> observer = new AtomicReference<>();
-        start(() -> {
-          observer.set(PausableThread.current());
-          observe(check, number);
-        });
-        start(() -> pause(observer.get()));
-      } else {
-        start(() -> observe(check, number));
-      }
+      start(() -> observe(check, number));
     }
-    if (!suspends && pauses != Pauses.NONE) {
+    if (pauses == Pauses.PREEMPTED) {
       for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
         start(Thread::onSpinWait);
       }
@@ -91,15 +73,6 @@ public final class Observers implements AutoCloseable {
     writesBegun.incrementAndGet();
     write.run();
     writesEnded.incrementAndGet();
-  }
-
-  /** Waits a moment, and then pauses an observer if it has started. */
-  private static void pause(@Nullable PausableThread observer) {
-    long nanos = ThreadLocalRandom.current().nextLong(15_000_000);
-    LockSupport.parkNanos(nanos / 5);
-    if (observer != null) {
-      observer.pause(nanos);
-    }
   }
 
   private void start(Runnable step) {

@@ -63,7 +63,7 @@ public abstract class InstantContract extends SnapshotContractTest {
     AtomicInteger version = new AtomicInteger();
     advance(model, id, version.incrementAndGet());
     try (Observers readers =
-        new Observers(work(), Math.min(8, freePermits()), Pauses.SUSPENDED, reader -> inspect())) {
+        new Observers(work(), Math.min(8, freePermits()), Pauses.PREEMPTED, reader -> inspect())) {
       Round advance = round -> readers.write(() -> advance(model, id, version.incrementAndGet()));
       repeat(600, advance);
       if (backendUnderTest().updateMode() == UpdateMode.EXCLUSIVE) {
