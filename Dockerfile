@@ -7,10 +7,12 @@ RUN make-jre /opt/java
 FROM java AS server
 WORKDIR /source
 COPY . .
+# Buildah may allow only 1,024 open files, so Maven builds one module at a time and keeps no idle lock files open.
 RUN mkdir /opt/stillpoint && cp -R bin LICENSE NOTICE /opt/stillpoint \
  && if [ -f pom.xml ]; then \
       .ci/install-maven /opt/maven \
       && /opt/maven/bin/mvn -ntp -B package -DskipTests -Dassembly.skipAssembly -P '!analysis' -pl runtime/launcher -am \
+           -T1 -Daether.named.file-lock.maxCachedChannels=0 \
       && cp -R runtime/launcher/target/stillpoint/* runtime/launcher/src/main/dist/THIRD-PARTY.md /opt/stillpoint; \
     else \
       cp -R bundles lib THIRD-PARTY.md /opt/stillpoint; \
