@@ -165,8 +165,13 @@ class ReleaseIT {
     assertEquals(Set.of(), scripts, "not listed");
   }
 
-  /** The engine's bundle holds the classes of several modules instead of their jars. */
+  /**
+   * The engine's bundle holds the classes of several modules and of one library, not their jars.
+   */
   private static boolean holdsClassesOf(String artifact, Set<String> bundle) throws IOException {
+    if (artifact.equals("aircompressor-v3")) {
+      return bundle.contains("io/airlift/compress/v3/zstd/ZstdInputStream.class");
+    }
     Path sources =
         SourceTree.ROOT.resolve(
             artifact.replaceFirst("^stillpoint-", "runtime/") + "/src/main/java");
