@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,6 +45,10 @@ class CutTest {
   private final Log first = new Log();
   private final Log second = new Log();
   private final Log third = new Log();
+
+  /** The items that at least one published archive has. */
+  private final Set<Bytes> archived = new HashSet<>();
+
   private BackupStore store;
 
   private static final class Log {
@@ -164,6 +169,8 @@ class CutTest {
       for (int i = 0; i < logs.size(); i++) {
         Set<String> expected = new TreeSet<>(written.get(i));
         expected.removeIf(key -> !at(Integer.parseInt(key.substring(1))).isBefore(cut.time()));
+        // A batch that reached each of its logs after that archive's end is missing as a whole.
+        expected.removeIf(key -> !archived.contains(Bytes.utf8(item(key))));
         assertEquals(expected, restore(archives[i], cut), "[BKP-15/whole]");
       }
     }
@@ -224,6 +231,7 @@ class CutTest {
             .filter(version -> version.time() < WriteTimes.of(at(end)))
             .sorted(Comparator.comparingLong(ItemVersion::time))
             .toList();
+    versions.forEach(version -> archived.add(version.json()));
     FileChain chain = empty.newest().log();
     for (int i = 0; i < versions.size(); i += 3) {
       List<ItemVersion> file = versions.subList(i, Math.min(versions.size(), i + 3));
