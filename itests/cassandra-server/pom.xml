@@ -10,10 +10,12 @@
 
   <artifactId>stillpoint-cassandra-server</artifactId>
   <name>Stillpoint Cassandra test server</name>
-  <description>Downloads Cassandra and records its class path in a resource, so that tests can run it as a separate process</description>
+  <description>The main class of the Cassandra nodes that tests run as processes, and a resource with their class path</description>
 
-  <!-- Cassandra runs with the library versions that it was released with, instead of Stillpoint's. -->
   <properties>
+    <!-- This module's main class runs in Cassandra's JVM. -->
+    <maven.compiler.release>17</maven.compiler.release>
+    <!-- Cassandra runs with the library versions that it was released with, instead of Stillpoint's. -->
     <netty.version>4.1.130.Final</netty.version>
     <jackson.version>2.19.2</jackson.version>
     <logback.version>1.5.18</logback.version>
