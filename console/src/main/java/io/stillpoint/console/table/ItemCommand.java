@@ -4,6 +4,7 @@ import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.Items;
 import io.stillpoint.engine.admin.Permission;
+import io.stillpoint.server.audit.Actor;
 import java.util.Optional;
 import java.util.Set;
 import org.osgi.service.component.annotations.Reference;
@@ -29,7 +30,7 @@ abstract class ItemCommand extends ShellCommand {
   }
 
   final Items.Sender sender() {
-    return new Items.Sender(
-        "shell", invoker().actor().user(), invoker().actor().address(), account.id());
+    Actor actor = invoker().actor();
+    return new Items.Sender(actor.source(), actor.user(), actor.address(), account.id());
   }
 }

@@ -436,7 +436,8 @@ class AdminIT {
     remote(viewer, "instance:add", "pg", "postgres://db/t?pwd=private");
     remote(editor, "instance:add", "pg", "postgres://db/t?pwd=private");
     assertContains(
-        LOG, "user=reader, address=127.0.0.1, action=ExecuteStatement, resource=Guarded");
+        LOG,
+        "source=remote, user=reader, address=127.0.0.1, action=ExecuteStatement, resource=Guarded");
     assertContains(LOG, "user=viewer, address=127.0.0.1, action=partiql:run, result=denied");
     assertEquals(-1, LOG.indexOf("private"), LOG::toString);
 

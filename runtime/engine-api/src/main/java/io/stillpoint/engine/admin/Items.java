@@ -18,7 +18,7 @@ public interface Items {
   /**
    * An operator, as the audit trail names them, and the account whose tables they use.
    *
-   * @param source {@code console} or {@code shell}
+   * @param source {@code console}, {@code shell} or {@code remote}
    */
   record Sender(String source, String user, String address, String account) {}
 
