@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import io.stillpoint.tck.history.load.SdkTable;
+import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,31 +43,10 @@ class AdminFuzzIT {
   private static final Pattern OPTION = Pattern.compile("--[a-z][\\w-]*=?");
   private static final List<String> HEADERS =
       List.of("Accept", "Origin", "Content-Type", "X-Forwarded-For", "X-Stillpoint-Upload");
-  private static final List<String> ROUTES =
-      Stream.of(
-              routes("/", "index.html webjars/uplot/ health/live health/ready metrics"),
-              routes(
-                  "/api/",
-                  "session sign-in sign-out shell requests backends tables swaps jobs poller"),
-              routes(
-                  "/api/", "health metrics servers migrations archives recovery instances plugins"),
-              routes(
-                  "/api/", "items poller/wake backups: table:000000000000: archives:000000000000:"),
-              routes("/api/", "verifications:000000000000: triggers access access/explain"),
-              routes("/api/items/", "open add replace delete create-table delete-table"),
-              routes(
-                  "/api/items/", "execute import update-table update-ttl open-stream read-stream"),
-              routes("/api/", "snapshots recent-requests dev/reset"),
-              routes("/api/recovery/", "snapshot:export snapshot:close"),
-              routes("/api/swaps/", "dry-run start abort back finish"),
-              routes("/api/plugins/", "upload upload/ inspect install update start stop uninstall"),
-              routes("/api/plugins/", "rollback lift"),
-              routes(
-                  "/api/recovery/",
-                  "backup:create backup:restore backup:verify table:verify job:cancel"),
-              routes("/api/instances/", "add change remove test"))
-          .flatMap(group -> group)
-          .toList();
+
+  /** The fixed start of a route's path, and whether an account and a table follow it. */
+  private static final Pattern ROUTE =
+      Pattern.compile("\\b(?:get|post)\\(\\s*\"([\\w/:-]+)[^\"]*\"( \\+ OF_TABLE)?");
 
   @TempDir static Path data;
   private static FelixServer server;
@@ -78,8 +59,20 @@ class AdminFuzzIT {
   private final CapturedLog audit = new CapturedLog("stillpoint.audit", Level.INFO);
   private List<String> stateBefore;
 
-  private static Stream<String> routes(String prefix, String names) {
-    return Stream.of(names.split(" ")).map(prefix::concat);
+  /** Reads the routes from their declarations, so that a new one is covered too. */
+  private static List<String> routes() throws IOException {
+    Path source =
+        SourceTree.ROOT.resolve("console/src/main/java/io/stillpoint/console/web/Routes.java");
+    List<String> routes = new ArrayList<>(List.of("/index.html", "/webjars/uplot/"));
+    ROUTE
+        .matcher(Files.readString(source))
+        .results()
+        .map(route -> route.group(1) + (route.group(2) == null ? "" : ":000000000000:"))
+        .forEach(routes::add);
+    assertTrue(
+        routes.containsAll(List.of("/api/instances/change", "/api/table:000000000000:")),
+        routes::toString);
+    return routes;
   }
 
   @BeforeAll
@@ -137,8 +130,8 @@ class AdminFuzzIT {
   }
 
   @Test
-  void withstandsHostileRequestsOnEveryRoute() {
-    for (String route : ROUTES) {
+  void withstandsHostileRequestsOnEveryRoute() throws IOException {
+    for (String route : routes()) {
       for (int round = 0; round < ROUNDS; round++) {
         String path = route + (random.nextBoolean() ? "" : input.pathSuffix());
         String credential =
