@@ -1,7 +1,8 @@
-package io.stillpoint.system.kill;
+package io.stillpoint.system.backup;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.system.kill.ServerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
