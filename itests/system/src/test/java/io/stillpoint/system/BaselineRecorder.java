@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPairGenerator;
 import java.security.interfaces.RSAPublicKey;
+import java.sql.DriverManager;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -43,6 +44,7 @@ record BaselineRecorder(ServerProcess server, DynamoDbClient client) {
   static final String ISSUER = "https://issuer.example.org";
 
   private static final Path DISTRIBUTION = Path.of(System.getProperty("stillpoint.distribution"));
+  private static final String SECOND = "data/second.db";
   private static final String MUSIC =
       """
       {"TableName": "Music", "BillingMode": "PAY_PER_REQUEST",
@@ -103,6 +105,13 @@ record BaselineRecorder(ServerProcess server, DynamoDbClient client) {
       recorder.addCredentials();
       server.stopThroughScript();
       Files.writeString(data.resolve(DUMP), database.dump());
+    }
+    if (backend.equals("sqlite")) {
+      // The compatibility check of instance:add leaves 13 MB of free pages that do not compress.
+      try (var second = DriverManager.getConnection("jdbc:sqlite:" + data.resolve(SECOND));
+          var statement = second.createStatement()) {
+        statement.execute("VACUUM");
+      }
     }
     var tar = new ProcessBuilder("tar", "-czf", release.resolve(backend + ".tar.gz").toString());
     tar.command().addAll(List.of("--owner=0", "--group=0", DUMP, CREDENTIALS));
@@ -176,7 +185,7 @@ record BaselineRecorder(ServerProcess server, DynamoDbClient client) {
   private void addPluginAndSwap() throws Exception {
     server.command(
         "backend:install " + DISTRIBUTION.resolve("lib/examples/stillpoint-example-vendor.jar"));
-    server.command("instance:add second --backend sqlite path=data/second.db");
+    server.command("instance:add second --backend sqlite path=" + SECOND);
     createTable("Moved", MOVED);
     server.command("swap:start Moved --to second");
     server.command("swap:status Moved --wait");
