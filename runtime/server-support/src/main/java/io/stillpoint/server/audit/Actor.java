@@ -3,7 +3,8 @@ package io.stillpoint.server.audit;
 /**
  * Identifies who caused an {@link AuditEvent}.
  *
- * @param source {@code api}, {@code shell}, {@code console}, {@code file} or {@code server}
+ * @param source {@code api}, {@code shell}, {@code remote}, {@code console}, {@code file} or {@code
+ *     server}
  * @param user the verified access key name or operating system user; empty if there is none
  * @param address the client's {@link #address(String, String) address}; empty for a local actor
  */
