@@ -40,6 +40,10 @@ class OneCutTest extends DeploymentsFixture {
   private static final List<String> TABLES = List.of("Alpha", "Beta", "Gamma");
   private static final String ADD =
       "{'Update':{'TableName':'%s','Key':{'k':{'N':'0'}},'UpdateExpression':'ADD amount :n','ExpressionAttributeValues':{':n':{'N':'1'}}}}";
+  private static final String ADD_TO_ALL =
+      TABLES.stream()
+          .map(ADD::formatted)
+          .collect(Collectors.joining(",", "{'TransactItems':[", "]}"));
 
   private BackupServer server;
 
@@ -63,11 +67,7 @@ class OneCutTest extends DeploymentsFixture {
 
   /** Commits a transaction, and returns a later time that all archives have reached. */
   private Instant addToAll() {
-    server.client.ok(
-        "TransactWriteItems",
-        TABLES.stream()
-            .map(ADD::formatted)
-            .collect(Collectors.joining(",", "{'TransactItems':[", "]}")));
+    server.client.ok("TransactWriteItems", ADD_TO_ALL);
     Instant time = archive(server, "Alpha");
     TABLES.forEach(table -> archive(server, table));
     return time;
@@ -331,6 +331,18 @@ class OneCutTest extends DeploymentsFixture {
     disableRecovery("Beta");
 
     assertEquals(List.of("Beta"), restoreGroup(List.of(), time).omitted());
+  }
+
+  @Test
+  void keepsTransactionFromBeforeRecoveryWasEnabled() {
+    disableRecovery("Beta");
+    server.client.ok("TransactWriteItems", ADD_TO_ALL);
+    enableRecovery(server, "Beta");
+    archive(server, "Beta");
+    TABLES.forEach(table -> archive(server, table));
+
+    assertTrue(restoreGroup(TABLES, null).cut().exact());
+    assertTotals("1 1 1", "Old");
   }
 
   @Test

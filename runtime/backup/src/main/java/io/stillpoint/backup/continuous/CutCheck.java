@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.ReadableStore;
+import io.stillpoint.format.entry.ChangeRecord;
 import io.stillpoint.format.entry.WriteTimes;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -41,6 +42,9 @@ final class CutCheck {
   private final Set<TableId> tables;
   private final Cut proposed;
 
+  /** When each archive begins, by the {@link ChangeRecord#unarchived} ID of its table. */
+  private final Map<TableId, Long> beginnings = new HashMap<>();
+
   /** The proposed time. Like all times in a long here, it is in epoch microseconds. */
   private final long cut;
 
@@ -68,6 +72,8 @@ final class CutCheck {
           Archive.load(store, window.folder())
               .orElseThrow(
                   () -> new BackupException("The archive " + window.folder() + " is gone.")));
+      beginnings.put(
+          ChangeRecord.unarchived(window.table().id()), WriteTimes.of(window.earliest()));
     }
     tables = windows.stream().map(window -> window.table().id()).collect(Collectors.toSet());
     cut = WriteTimes.of(proposed.time());
@@ -160,6 +166,9 @@ final class CutCheck {
     if (seen || version.timestamp() >= cut) {
       return;
     }
+    if (version.time() >= judgedFrom && followsDisabling(batch, version.time())) {
+      lowered = Math.min(lowered, version.timestamp());
+    }
     Incomplete earlier = incomplete.remove(batch.id());
     Set<TableId> lacking = earlier == null ? new HashSet<>(batch.otherTables()) : earlier.lacking();
     lacking.retainAll(tables);
@@ -168,5 +177,14 @@ final class CutCheck {
       long time = Math.max(version.time(), earlier == null ? 0 : earlier.time());
       incomplete.put(batch.id(), new Incomplete(time, lacking));
     }
+  }
+
+  /**
+   * Returns whether a batch wrote to a table after its archive had ended, which only a slow clock
+   * can stamp before the cut. An unarchived write before the archive's beginning is in its base.
+   */
+  private boolean followsDisabling(ItemVersion.Batch batch, long logTime) {
+    return batch.otherTables().stream()
+        .anyMatch(other -> logTime >= beginnings.getOrDefault(other, Long.MAX_VALUE));
   }
 }

@@ -62,7 +62,7 @@ record ItemVersion(long time, Bytes digest, Bytes json, Bytes deletedKey, @Nulla
   /**
    * The batch that has made a version.
    *
-   * @param otherTables the other tables whose archives get versions of it
+   * @param otherTables as in {@link ChangeRecord#otherTables}
    */
   record Batch(WriteId id, List<TableId> otherTables) {
     private int length() {

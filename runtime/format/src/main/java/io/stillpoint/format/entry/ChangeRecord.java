@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param digest {@link KeyCodec#digest} of the item's key
  * @param hash {@link EntryHeader#segmentHash} of the item's partition key, which selects the shard
  * @param size the DynamoDB size of the keys and of the images that the stream shows
- * @param otherTables the other tables with point-in-time recovery that the batch has changed, or
- *     null if the data format does not record them
+ * @param otherTables the other tables with point-in-time recovery that the batch has changed, and
+ *     the {@link #unarchived} ID of each of its tables without it. Null if the data format does not
+ *     record them
  */
 public record ChangeRecord(
     Event event,
@@ -57,6 +58,15 @@ public record ChangeRecord(
     MODIFY,
     REMOVE,
     EXPIRE
+  }
+
+  /**
+   * Returns the ID that stands for a table while it has no point-in-time recovery. It is the
+   * complement of the table's UUID, and so of a variant that no table has.
+   */
+  public static TableId unarchived(TableId table) {
+    UUID id = table.value();
+    return new TableId(new UUID(~id.getMostSignificantBits(), ~id.getLeastSignificantBits()));
   }
 
   public boolean isRemoval() {

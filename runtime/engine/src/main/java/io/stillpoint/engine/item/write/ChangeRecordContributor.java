@@ -20,9 +20,11 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.model.StoredItem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,20 +64,25 @@ final class ChangeRecordContributor implements WriteContributor {
     }
     boolean namesTables = plan.format().includes(DataFormat.BATCH_TABLES);
     changedByTable.forEach((table, changed) ->
-        addRecords(plan, changed, namesTables ? otherArchived(table, changedByTable) : null));
+        addRecords(
+            plan, changed, namesTables ? otherTables(table, plan, changedByTable.keySet()) : null));
   }
 
-  /** Returns the other tables whose archives get records of the batch. */
-  private static List<TableId> otherArchived(
-      TableId table, Map<TableId, List<WritePlan.Step>> changedByTable) {
-    List<TableId> others = new ArrayList<>();
-    for (List<WritePlan.Step> changed : changedByTable.values()) {
-      TableDefinition other = changed.get(0).result().table().definition();
-      if (!other.id().equals(table) && ChangeLogSettings.of(other).hasRecovery()) {
+  /** Returns the {@link ChangeRecord#otherTables} for the records of one table. */
+  private static List<TableId> otherTables(TableId table, WritePlan plan, Set<TableId> changed) {
+    Set<TableId> others = new LinkedHashSet<>();
+    for (WritePlan.Step step : plan.steps()) {
+      TableDefinition other = step.result().table().definition();
+      if (other.id().equals(table)) {
+        continue;
+      }
+      if (!ChangeLogSettings.of(other).hasRecovery()) {
+        others.add(ChangeRecord.unarchived(other.id()));
+      } else if (changed.contains(other.id())) {
         others.add(other.id());
       }
     }
-    return others;
+    return List.copyOf(others);
   }
 
   private static void addRecords(
