@@ -16,6 +16,7 @@ import io.stillpoint.engine.access.KeyRing;
 import io.stillpoint.engine.access.TestKeys;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.JobAction;
+import io.stillpoint.engine.admin.JobState;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
@@ -631,6 +632,10 @@ class MigrationTest {
     }
     JobAdmin jobs = target.engine.deployment.get(JobAdmin.class);
     Predicate<JobSummary> isUnavailable = job -> job.state() == Migrations.State.UNAVAILABLE;
+    // Until it is claimed, a job is listed as queued, whatever its instance does.
+    until(
+        "all jobs are claimed",
+        () -> jobs.list().stream().noneMatch(job -> job.state() == JobState.Stage.QUEUED));
 
     timesOutFor = Thread.currentThread();
     List<JobSummary> listed = jobs.list().stream().filter(isUnavailable).toList();
