@@ -102,6 +102,9 @@ public final class DefectiveComponent {
   /** Answers each read and commit of users' tables 250 ms late. */
   public static final String SLOW = "slow";
 
+  /** Connects at once, but describes no table for 21 seconds, as if overloaded. */
+  public static final String JOINS_LATE = "joinsLate";
+
   static final String DEFECT_HEADER = "Defect";
   static final String COMPONENT_HEADER = "Defect-Component";
 

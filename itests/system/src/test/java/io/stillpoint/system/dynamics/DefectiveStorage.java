@@ -18,6 +18,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
@@ -35,6 +36,7 @@ final class DefectiveStorage implements InvocationHandler {
   private final StorageEngine real;
   private final Map<TableId, Boolean> belongsToUser = new ConcurrentHashMap<>();
   private final AtomicLong userCalls = new AtomicLong();
+  private final Deadline overloaded = Deadline.after(Duration.ofSeconds(21));
 
   DefectiveStorage(String defect, StorageEngine real) {
     this.defect = defect;
@@ -43,6 +45,9 @@ final class DefectiveStorage implements InvocationHandler {
 
   @Override
   public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+    if (defect.equals(DefectiveComponent.JOINS_LATE) && method.getName().equals("describe")) {
+      TimeUnit.NANOSECONDS.sleep(overloaded.remainingNanos());
+    }
     if (method.getReturnType() == CompletionStage.class) {
       Deadline deadline = (Deadline) arguments[arguments.length - 1];
       if (defect.equals(DefectiveComponent.FAILS_SOME_USER_CALLS)

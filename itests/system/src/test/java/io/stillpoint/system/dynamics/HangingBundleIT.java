@@ -57,6 +57,15 @@ class HangingBundleIT {
 
   @Test
   @Tag("slow")
+  void keepsVersionWhoseCheckOutlastsTheStartLimit() throws IOException {
+    admin.shell("setting:set", "rollout.startMillis=16000");
+    admin.shell("backend:update", jar(DefectiveComponent.JOINS_LATE));
+    assertTrue(admin.shell("backend:list", "--plugins").contains("9.0.0"));
+    awaitProbes(200, 200);
+  }
+
+  @Test
+  @Tag("slow")
   void doesNotOpenDatabaseThatAThreadMayHold() throws IOException {
     assertFails(
         "may have its database open", "backend:update", jar(DefectiveComponent.HANGS_OPENING));

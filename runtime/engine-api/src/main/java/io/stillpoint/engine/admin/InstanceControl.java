@@ -19,6 +19,7 @@ public interface InstanceControl {
    * @param inMemory whether stopping its bundle would lose tables
    * @param shared whether its database may be open several times, unlike an embedded one
    * @param failed whether it is FAILED or was rejected, so that waiting is unlikely to help
+   * @param joining whether it is connected, and the engine is still verifying it
    * @param problem why it is not serving; empty if it is
    */
   record Instance(
@@ -27,6 +28,7 @@ public interface InstanceControl {
       boolean inMemory,
       boolean shared,
       boolean failed,
+      boolean joining,
       Optional<String> problem) {
     public boolean isServing() {
       return problem.isEmpty();

@@ -47,7 +47,13 @@ public final class DirectoryInstanceControl implements InstanceControl {
     boolean inMemory = !state.rejected() && !state.properties().durable();
     boolean failed = state.isRefused() || state.properties().status() == InstanceStatus.FAILED;
     return new Instance(
-        state.name(), home, inMemory, directory.isShared(state.name()), failed, state.problem());
+        state.name(),
+        home,
+        inMemory,
+        directory.isShared(state.name()),
+        failed,
+        state.isJoining(),
+        state.problem());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.backend;
 
+import io.stillpoint.api.backend.InstanceStatus;
 import java.util.Optional;
 
 /**
@@ -27,6 +28,13 @@ public record InstanceState(
   /** Returns whether the engine keeps the instance out of service until an operator acts. */
   public boolean isRefused() {
     return rejected || admission == Verdict.Kind.REFUSED;
+  }
+
+  /** Returns whether the backend is connected, and only the engine's first verdict is missing. */
+  public boolean isJoining() {
+    return !rejected
+        && admission == Verdict.Kind.UNVERIFIED
+        && properties.status() == InstanceStatus.SERVING;
   }
 
   public boolean isServing() {

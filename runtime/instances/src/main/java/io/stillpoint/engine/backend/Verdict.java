@@ -12,12 +12,14 @@ public record Verdict(Kind kind, Optional<String> reason) {
   public static final Verdict ADMITTED = new Verdict(Kind.ADMITTED, Optional.empty());
 
   /** The verdict on a service that has just been registered. */
-  static final Verdict UNVERIFIED = new Verdict(Kind.PENDING, Optional.empty());
+  static final Verdict UNVERIFIED = new Verdict(Kind.UNVERIFIED, Optional.empty());
 
   /** The possible verdicts. Only an admitted instance serves. */
   public enum Kind {
     ADMITTED,
-    /** The server will decide by itself. */
+    /** The server has not decided yet. */
+    UNVERIFIED,
+    /** The server has found an obstacle, and will decide again by itself. */
     PENDING,
     /** An operator must correct the settings, or choose this database. */
     REFUSED

@@ -269,10 +269,16 @@ final class BundleLifecycle {
               + FrameworkOperations.reason(e).replaceFirst("\\.?$", "."));
     }
     journal.step(Step.WAIT);
-    Deadline deadline = Deadline.after(engine.timeLimits().start());
+    Duration limit = engine.timeLimits().start();
+    Deadline toConnect = Deadline.after(limit);
+    // On a busy machine, the compatibility check is slow, and a rollback would be no faster.
+    Deadline toJoin = Deadline.after(limit.multipliedBy(2));
+    Deadline deadline;
     List<String> notServing;
     do {
       notServing = engine.awaitServing(bundle.getBundleId(), suspended.instances, grace);
+      List<String> connected = instances(bundle, each -> each.joining() || each.isServing());
+      deadline = connected.containsAll(notServing) ? toJoin : toConnect;
     } while (!notServing.isEmpty()
         && !deadline.hasPassed()
         && Collections.disjoint(notServing, instances(bundle, Instance::failed))

@@ -58,7 +58,9 @@ final class RolloutKeys {
       SCHEMA
           .declare("rollout.startMillis", millis(100, 10 * MINUTE))
           .defaultsTo(10_000)
-          .describedAs("How long a bundle may take to start, and then its instances to serve.");
+          .describedAs(
+              "How long a bundle may take to start, and then its instances to connect. Their"
+                  + " checks may take as long again.");
 
   private static final Setting<Duration> STOP =
       SCHEMA
