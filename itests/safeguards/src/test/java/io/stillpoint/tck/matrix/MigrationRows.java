@@ -99,16 +99,19 @@ final class MigrationRows {
   }
 
   /**
-   * Races four runners on an empty database, with a delay in CREATE SCHEMA to make them overlap. A
-   * failed runner retries, so failures are read from PostgreSQL's statistics.
+   * Races four runners on an empty database. The first is held in CREATE SCHEMA until another waits
+   * for it, so they overlap. A failed runner retries, so failures are read from PostgreSQL's
+   * statistics.
    */
   private static void runners(Run run) throws Exception {
     run.inject(
-        "CREATE FUNCTION public.slow() RETURNS event_trigger LANGUAGE plpgsql AS"
-            + " 'BEGIN PERFORM pg_sleep(0.3); END'");
+        "CREATE FUNCTION public.overlap() RETURNS event_trigger LANGUAGE plpgsql AS"
+            + " 'BEGIN WHILE NOT EXISTS (SELECT FROM pg_locks WHERE NOT granted"
+            + " AND pg_backend_pid() = ANY (pg_blocking_pids(pid)))"
+            + " LOOP PERFORM pg_sleep(0.02); END LOOP; END'");
     run.inject(
-        "CREATE EVENT TRIGGER slow ON ddl_command_end WHEN TAG IN ('CREATE SCHEMA')"
-            + " EXECUTE FUNCTION public.slow()");
+        "CREATE EVENT TRIGGER overlap ON ddl_command_end WHEN TAG IN ('CREATE SCHEMA')"
+            + " EXECUTE FUNCTION public.overlap()");
     List<WorkerProcess> clients = run.clients(4);
     run.observe("runners started", clients.size());
     run.observeQuery("versions", VERSIONS);
