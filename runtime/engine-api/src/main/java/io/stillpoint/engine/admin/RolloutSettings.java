@@ -10,7 +10,8 @@ import java.time.Duration;
  * @param silence how long the server that has the turn may go without reporting
  * @param probation how long each server watches a new version; never less than the canary time
  * @param drain how long an update waits for the requests in flight
- * @param start how long a bundle may take to start, and then its instances to connect
+ * @param start how long a bundle may take to start, and then its instances to connect. An update
+ *     waits as long again for their verification
  * @param stop how long a bundle may take to stop
  */
 public record RolloutSettings(
