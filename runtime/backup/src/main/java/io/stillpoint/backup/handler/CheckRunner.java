@@ -16,6 +16,7 @@ import io.stillpoint.engine.job.Work;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.support.concurrent.Wait;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * After a rollback or a change of the scan order, it starts the check again. Not thread-safe.
  */
 final class CheckRunner {
+  private static final Duration SLICE = Duration.ofSeconds(1);
+
   /** Keeps a small table from counting as one that has doubled. */
   private static final long MIN_GROWTH = 1_000;
 
@@ -114,15 +117,14 @@ final class CheckRunner {
     Throttle throttle = pace.awaitAllowance();
     LocatedTable table = locator.get();
     while (!slot.tryAcquire(table.instance())) {
-      pace.waitForTurn(slot.waitReason());
+      JobPace.waitForTurn(attempt, slot.waitReason());
       table = locator.get();
     }
     long estimate = contents.estimateItems(table);
     initialItems = initialItems == 0 ? estimate : initialItems;
     attempt.yieldTo(List.of(table.instance()));
     String timeline = timelines.current(table.instance());
-    return new Slice(
-        contents.of(table), timeline, estimate, throttle, Deadline.after(JobPace.SLICE));
+    return new Slice(contents.of(table), timeline, estimate, throttle, Deadline.after(SLICE));
   }
 
   private boolean isValid(VerifyCheckpoint checkpoint, Slice slice) {
@@ -181,7 +183,7 @@ final class CheckRunner {
       while (result.isEmpty()) {
         endSlice();
         slot.releaseSlot();
-        pace.waitFor("Waiting for the recovery archive to catch up.");
+        JobPace.waitFor(attempt, "Waiting for the recovery archive to catch up.");
         beginSlice();
         result = takeTurn(poll);
       }

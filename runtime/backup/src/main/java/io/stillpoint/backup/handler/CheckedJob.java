@@ -41,9 +41,7 @@ public record CheckedJob(
   public JobResult run(Attempt attempt) {
     attempt.confirm();
     while (job instanceof BackupJob.Load && preconditions.suspectsRollbackSince(job.requested())) {
-      attempt.waitBlocked(
-          Problem.of(Problem.Code.WAITING, OutsideEvidence.WAIT_REASON), JobPace.WAIT_INTERVAL);
-      attempt.confirm();
+      JobPace.waitFor(attempt, OutsideEvidence.WAIT_REASON);
     }
     if (mayBeRevived()) {
       return new JobResult.Stop(ROLLED_BACK);

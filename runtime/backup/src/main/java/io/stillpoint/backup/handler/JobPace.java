@@ -10,10 +10,7 @@ import java.time.Duration;
 
 /** Keeps one attempt at a {@link BackupJob} to its rate, and lets it wait. Not thread-safe. */
 final class JobPace {
-  /** How long a job works between two calls of its {@link Attempt}. */
-  static final Duration SLICE = Duration.ofSeconds(1);
-
-  static final Duration WAIT_INTERVAL = Duration.ofMillis(250);
+  private static final Duration WAIT_INTERVAL = Duration.ofMillis(250);
 
   private final Attempt attempt;
   private final BackupJob job;
@@ -47,14 +44,14 @@ final class JobPace {
   }
 
   /** Waits a moment for an outside event, and shows the reason in {@code job:list}. */
-  void waitFor(String reason) {
+  static void waitFor(Attempt attempt, String reason) {
     attempt.waitBlocked(Problem.of(Problem.Code.WAITING, reason), WAIT_INTERVAL);
     // A wait rarely stores anything, and would notice a cancellation late.
     attempt.confirm();
   }
 
   /** Like {@link #waitFor}, but the job waits for other jobs, so it has not stalled. */
-  void waitForTurn(String reason) {
+  static void waitForTurn(Attempt attempt, String reason) {
     attempt.waitQueued(Problem.of(Problem.Code.WAITING_FOR_TURN, reason), WAIT_INTERVAL);
     attempt.confirm();
   }

@@ -85,9 +85,7 @@ public record LoadHandler(
         } else if (table.isPresent() && isActivated(table.get())) {
           return complete(attempt, flush(table.get()));
         } else if (creating || (table.isEmpty() && !creation.hasPassed())) {
-          attempt.waitBlocked(
-              Problem.of(Problem.Code.WAITING, "Waiting for the table to be created."),
-              JobPace.WAIT_INTERVAL);
+          JobPace.waitFor(attempt, "Waiting for the table to be created.");
         } else if (table.isEmpty()) {
           throw new BackupException(
               "Table '" + job.table().name() + "' does not exist. Send the request again.");
@@ -96,11 +94,8 @@ public record LoadHandler(
               ? new JobResult.Stop(KEEPS_CRASHING)
               : activate(attempt, fill(attempt, table.get()));
         } else {
-          attempt.waitQueued(
-              Problem.of(Problem.Code.WAITING_FOR_TURN, claim.waitReason()), JobPace.WAIT_INTERVAL);
+          JobPace.waitForTurn(attempt, claim.waitReason());
         }
-        // A wait rarely stores anything, and would notice a cancellation late.
-        attempt.confirm();
       }
     }
   }

@@ -76,13 +76,13 @@ record QueuedCopy(
   void waitFor(String reason) {
     attempt.announce(Problem.of(Problem.Code.WAITING, reason));
     onStarted.run();
-    pace.waitFor(reason);
+    JobPace.waitFor(attempt, reason);
   }
 
   /** See {@link JobPace#waitForTurn}. */
   void waitForTurn(String reason) {
     attempt.announce(Problem.of(Problem.Code.WAITING_FOR_TURN, reason));
     onStarted.run();
-    pace.waitForTurn(reason);
+    JobPace.waitForTurn(attempt, reason);
   }
 }
