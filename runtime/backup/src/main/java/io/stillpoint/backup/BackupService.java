@@ -44,7 +44,6 @@ import io.stillpoint.engine.deployment.DeploymentId;
 import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
-import io.stillpoint.engine.deployment.OwnershipGuard;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.feature.TableContents;
 import io.stillpoint.engine.feature.TableEditor;
@@ -108,12 +107,10 @@ public final class BackupService implements AutoCloseable {
   private final JobBudget budget;
   private final Metadata metadata;
   private final KnownTimelines timelines;
-  private final OwnershipGuard ownership;
   private final BackendServices instances;
   private final EngineClock clock;
   private final Verifications verifications;
 
-  private final JobMonitor monitor;
   private final ItemSources sources;
   private final ContinuousBackups continuous;
   private final StoreCalls storeCalls;
@@ -150,12 +147,10 @@ public final class BackupService implements AutoCloseable {
       @Reference Metadata metadata,
       @Reference DeploymentId deploymentId,
       @Reference KnownTimelines timelines,
-      @Reference OwnershipGuard ownership,
       @Reference BackendServices instances,
       @Reference EngineClock clock,
       @Reference DeletionClock deletionClock,
       @Reference Verifications verifications) {
-    this.monitor = monitor;
     this.context = context;
     this.lookup = lookup;
     this.editor = editor;
@@ -165,7 +160,6 @@ public final class BackupService implements AutoCloseable {
     this.budget = budget;
     this.metadata = metadata;
     this.timelines = timelines;
-    this.ownership = ownership;
     this.instances = instances;
     this.clock = clock;
     this.verifications = verifications;
@@ -288,10 +282,6 @@ public final class BackupService implements AutoCloseable {
     }
   }
 
-  BackupContext context() {
-    return context;
-  }
-
   public Instant now() {
     return context.now();
   }
@@ -308,10 +298,6 @@ public final class BackupService implements AutoCloseable {
   public BackupCatalog catalog() {
     maintenance.awaitFirstSync();
     return maintenance.catalog();
-  }
-
-  public JobMonitor monitor() {
-    return monitor;
   }
 
   public BackupStores stores() {
@@ -464,10 +450,5 @@ public final class BackupService implements AutoCloseable {
     storeCalls.close();
     compressors.shutdown();
     runner.close();
-  }
-
-  /** Returns whether the buckets may be those of a clone's original. */
-  public boolean isIsolated() {
-    return !ownership.outside().serves();
   }
 }

@@ -38,6 +38,7 @@ import io.stillpoint.engine.deployment.signed.JobSigner;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.feature.TableLookup;
 import io.stillpoint.engine.job.JobAdmin;
+import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.snapshot.SnapshotAdmin;
 import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.engine.table.lifecycle.StepListeners;
@@ -147,7 +148,7 @@ final class BackupServer implements AutoCloseable {
                 })));
     service = engine.get(BackupService.class);
     BackupOperations operations = new BackupOperations(service, engine.operations);
-    backups = new BackupAdmin(service, operations, engine.operations);
+    backups = new BackupAdmin(service, operations, engine.operations, engine.get(JobMonitor.class));
 
     saver = create(StateSaver.class);
     findings = create(StoreFindings.class);

@@ -290,6 +290,11 @@ public final class StoreOwner {
     return stores.open(settings);
   }
 
+  /** Returns whether the buckets may be those of a clone's original. */
+  public boolean isIsolated() {
+    return !ownership.outside().serves();
+  }
+
   /** Opens a bucket for an export. A possible clone has the buckets of its original. */
   public BackupStore writableBucket(String account, String name) {
     Decision decision = ownership.outside();

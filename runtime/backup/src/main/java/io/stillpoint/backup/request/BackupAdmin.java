@@ -18,6 +18,7 @@ import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.dynamodb.TableApi;
+import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.LocalJob;
 import io.stillpoint.engine.job.Work;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -58,15 +59,18 @@ public final class BackupAdmin implements Backups {
   private final BackupService service;
   private final BackupOperations operations;
   private final TableApi tables;
+  private final JobMonitor monitor;
 
   @Activate
   public BackupAdmin(
       @Reference BackupService service,
       @Reference BackupOperations operations,
-      @Reference TableApi tables) {
+      @Reference TableApi tables,
+      @Reference JobMonitor monitor) {
     this.service = service;
     this.operations = operations;
     this.tables = tables;
+    this.monitor = monitor;
   }
 
   private static <T> T run(Supplier<T> command) {
@@ -117,10 +121,8 @@ public final class BackupAdmin implements Backups {
     TableDefinition table = found.info().table();
     var subject =
         new LocalJob.Subject("check", "Verification of a backup", table.account(), table.name());
-    return service
-        .monitor()
-        .runLocally(
-            subject, List.of(JobAction.CANCEL), job -> run(() -> readAll(found, job, progress)));
+    return monitor.runLocally(
+        subject, List.of(JobAction.CANCEL), job -> run(() -> readAll(found, job, progress)));
   }
 
   private BackupSummary readAll(Backup backup, LocalJob job, Consumer<Progress> progress) {
@@ -308,7 +310,7 @@ public final class BackupAdmin implements Backups {
 
   @Override
   public List<Path> folders() {
-    if (service.isIsolated()) {
+    if (service.owner().isIsolated()) {
       // The check of the disk space writes to these folders.
       return List.of();
     }
