@@ -62,6 +62,11 @@ record ClockFaults(List<Period> faults, List<Period> leaps, Optional<Delays> del
     }
   }
 
+  /** Returns whether a log's time is further ahead of a clock than healthy clocks explain. */
+  static boolean isAhead(Instant logTime, Instant now) {
+    return logTime.isAfter(now.plus(TOLERANCE));
+  }
+
   /** Returns the fault that contains a time. */
   Optional<Period> at(Instant time) {
     return faults.stream()

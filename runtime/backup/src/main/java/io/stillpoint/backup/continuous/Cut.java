@@ -3,6 +3,7 @@ package io.stillpoint.backup.continuous;
 import io.stillpoint.transfer.store.ReadableStore;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     the same while the archives grow
  * @param exact false if records near the cut do not name their batches, as in the files of 0.1.0.
  *     Those are cut by the time of their log
- * @param standsStill whether a log was far ahead of the clocks, so that a moment after the cut can
- *     hold any number of writes
+ * @param standsStill whether a log was ahead of the clocks, so that a moment after the cut can hold
+ *     any number of writes
  */
 public record Cut(Instant time, Instant horizon, boolean exact, boolean standsStill) {
   /** How far a cut may precede the requested time without the operator's consent. */
@@ -74,11 +75,13 @@ public record Cut(Instant time, Instant horizon, boolean exact, boolean standsSt
    * @param requested the time that the operator has asked for, or null for the latest
    */
   public boolean losesMuchOf(Instant latest, @Nullable Instant requested, Instant now) {
-    if (requested != null) {
-      return time.plus(MAX_LOSS).isBefore(Collections.min(List.of(requested, latest)));
-    }
-    // While a wrong clock has a log in the future, a moment there can hold any number of writes.
-    return time.isBefore(latest)
-        && (standsStill || Collections.min(List.of(time, now)).plus(MAX_LOSS).isBefore(latest));
+    Instant wanted =
+        requested == null
+            ? latest
+            : Collections.min(List.of(requested.truncatedTo(ChronoUnit.MILLIS), latest));
+    // A log's remaining lead does not limit the loss. A write that was dated 100 s ahead is only
+    // 11 s ahead 89 s later, when a cut would omit it and keep the writes that followed it.
+    boolean wrongClock = standsStill || ClockFaults.isAhead(wanted, now);
+    return time.isBefore(wanted) && (wrongClock || time.plus(MAX_LOSS).isBefore(wanted));
   }
 }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param since the time of the log from which the delays are known. An archiver of 0.2.0 drops them
  * @param late in the order of their arrival
- * @param aheadUntil the last time of the log at which it was over {@link Cut#MAX_LOSS} ahead of the
- *     archiver's clock, or null. Such a log stands nearly still
+ * @param aheadUntil the last time of the log at which it was over {@link ClockFaults#TOLERANCE}
+ *     ahead of the archiver's clock, or null. Such a log stands nearly still
  */
 record Delays(Instant since, List<Late> late, @Nullable Instant aheadUntil) {
   /** Keeps the manifest small. Merging the oldest entries only makes a cut read more. */
@@ -91,7 +91,7 @@ record Delays(Instant since, List<Late> late, @Nullable Instant aheadUntil) {
 
   /** Accounts for a pass that has taken the archive to a time, given the archiver's clock. */
   Delays afterPass(Instant latest, Instant now) {
-    return latest.isAfter(now.plus(Cut.MAX_LOSS)) ? new Delays(since, late, latest) : this;
+    return ClockFaults.isAhead(latest, now) ? new Delays(since, late, latest) : this;
   }
 
   boolean wasAheadAtOrAfter(Instant time) {

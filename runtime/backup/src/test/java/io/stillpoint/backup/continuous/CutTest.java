@@ -193,6 +193,38 @@ class CutTest {
     assertFalse(cut.losesMuchOf(longer.latest(), cut.time(), at(3_700)));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {190, 900})
+  void distrustsCutBeforeWriteThatWasDatedLessThanOneMinuteAhead(int now) {
+    write("ahead", 200, Map.of(first, 200));
+    first.delays = first.delays.afterPass(at(201), at(145));
+    RecoveryWindow longer = publish(first, 201);
+    Cut cut = find(NO_LIMIT, longer, publish(second, 189));
+
+    assertEquals(Set.of(), restore(longer, cut));
+    assertTrue(cut.losesMuchOf(longer.latest(), null, at(now)));
+    assertTrue(cut.losesMuchOf(longer.latest(), at(201), at(now)));
+    assertFalse(cut.losesMuchOf(longer.latest(), cut.time(), at(now)));
+  }
+
+  @Test
+  void distrustsLogThatIsAheadBeforeItsArchiverHasNoticed() {
+    write("ahead", 200, Map.of(first, 200));
+    RecoveryWindow longer = publish(first, 201);
+    Cut cut = find(NO_LIMIT, longer, publish(second, 170));
+
+    assertTrue(cut.losesMuchOf(longer.latest(), null, at(171)));
+  }
+
+  @Test
+  void trustsLogThatIsAheadByTheDifferenceOfHealthyClocks() {
+    first.delays = first.delays.afterPass(at(201), at(198));
+    RecoveryWindow longer = publish(first, 201);
+    Cut cut = find(NO_LIMIT, longer, publish(second, 197));
+
+    assertFalse(cut.losesMuchOf(longer.latest(), null, at(198)));
+  }
+
   @Test
   void trustsShortGapOnceClocksHaveOvertakenTheLogs() {
     first.delays = first.delays.afterPass(at(3_602), at(100));
