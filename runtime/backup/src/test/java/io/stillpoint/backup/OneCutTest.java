@@ -15,6 +15,7 @@ import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.backup.admin.DisasterRecovery.Group;
 import io.stillpoint.backup.admin.DisasterRecovery.GroupRequest;
 import io.stillpoint.backup.admin.DisasterRecovery.Plan;
@@ -23,6 +24,7 @@ import io.stillpoint.backup.admin.DisasterRecovery.SourceKind;
 import io.stillpoint.backup.admin.DisasterRecovery.Timing;
 import io.stillpoint.backup.admin.SourceStore;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.entry.ChangeRecord;
 import io.stillpoint.format.entry.EntryChecksum;
@@ -56,10 +58,16 @@ class OneCutTest extends DeploymentsFixture {
 
   private BackupServer server;
   private volatile boolean writesOldRecords;
+  private volatile String unlisted = "";
 
   @BeforeEach
   void createTables() {
-    server = start("first", TestBackend.inMemory().around("commit", this::commit));
+    server =
+        start(
+            "first",
+            TestBackend.inMemory()
+                .around("commit", this::commit)
+                .around("tables", this::listTables));
     for (String table : TABLES) {
       server.createTable(table, 0, 1);
       enableRecovery(server, table);
@@ -400,6 +408,31 @@ class OneCutTest extends DeploymentsFixture {
     disableRecovery("Beta");
 
     assertEquals(List.of("Beta"), restoreGroup(List.of(), time).omitted());
+  }
+
+  @Test
+  void refusesToOmitTableThatThisServerDoesNotArchive() {
+    addToAll();
+    unlisted = "Beta";
+    await(
+        "Beta has no archiver",
+        () -> {
+          server.engine.get(TableWatcher.class).survey();
+          return server.service.continuous().status().size() == 2;
+        });
+    server.engine.clock.advance(Duration.ofMinutes(2));
+    Instant time = archive(server, "Alpha");
+    archive(server, "Gamma");
+
+    assertThrows(AdminException.class, () -> restoreGroup(List.of(), time));
+    assertThrows(AdminException.class, () -> restoreGroup(List.of(), null));
+    assertFalse(server.engine.list("{}").contains("Old"));
+  }
+
+  /** Hides a table from the watcher, as an instance does that has not answered since the start. */
+  private Object listTables(Object[] arguments, Supplier<Object> call) {
+    return ((List<?>) call.get())
+        .stream().filter(table -> !((StoredTable) table).name().equals(unlisted)).toList();
   }
 
   @Test

@@ -95,26 +95,25 @@ record GroupRestore(
    * those whose archives are damaged or have yet to reach it, so that they fail the request.
    */
   private List<String> archivedTables() {
-    Set<TableId> growing =
-        service.continuous().status().stream()
-            .map(status -> status.table().id())
-            .collect(Collectors.toSet());
+    // Ask the registry: this server has no archiver for a table whose instance it has yet to reach.
+    Set<TableId> existing =
+        lookup.registrations().stream().map(TableRegistration::table).collect(Collectors.toSet());
     List<String> names = new ArrayList<>();
     for (ContinuousBackups.Stored archive : service.continuous().list(service.store(null))) {
       TableName table = TableName.ofFolder(archive.folder());
       RecoveryWindow window = archive.window();
       if (table.account().equals(request.account())
-          && (window == null || isOfTime(window, growing.contains(window.table().id())))) {
+          && (window == null || isOfTime(window, existing.contains(window.table().id())))) {
         names.add(table.name());
       }
     }
     return names;
   }
 
-  private boolean isOfTime(RecoveryWindow window, boolean grows) {
+  private boolean isOfTime(RecoveryWindow window, boolean exists) {
     Instant time = request.time();
     boolean reaches =
-        time == null ? grows : window.contains(time) || (grows && time.isAfter(window.latest()));
+        time == null ? exists : window.contains(time) || (exists && time.isAfter(window.latest()));
     return reaches && !TableArchives.wasDisabled(window.table(), tables, calls.get());
   }
 
