@@ -327,6 +327,11 @@ public final class ChangeLogs implements AutoCloseable {
     }
 
     @Override
+    public void onNewTable() {
+      youngChunks.observeEmptyLog();
+    }
+
+    @Override
     public NextRun run(TableHandle copy, boolean idle) {
       return withLog(table, log -> maintain(log, idle));
     }

@@ -34,6 +34,15 @@ final class YoungChunks {
     this.clock = clock;
   }
 
+  /**
+   * Notes that the log has just begun. Another server can add chunks before this one first reads
+   * the head. A log that a swap has brought looks the same, and is trimmed up to a day late.
+   */
+  void observeEmptyLog() {
+    end = 0;
+    lastObserved = Optional.of(clock.after(StreamDefinition.RETENTION));
+  }
+
   void observe(LogHead head) {
     Countdown fromNow = clock.after(StreamDefinition.RETENTION);
     if (head.next() > end && !hasRecentArrival()) {

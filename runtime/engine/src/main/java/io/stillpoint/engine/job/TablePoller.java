@@ -65,6 +65,9 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
   /** By instance and table. Guarded by this, like the fields of the values. */
   private final Map<String, Map<TableId, Polled>> instances = new HashMap<>();
 
+  /** The instances of which a survey has arrived. Guarded by this. */
+  private final Set<String> surveyed = new HashSet<>();
+
   private boolean closed;
 
   /** The work on one table. Runs of one task never overlap, but a table may have several tasks. */
@@ -76,6 +79,12 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
      * @param idle whether the writes have stopped, so that the task sleeps if it catches up
      */
     NextRun run(TableHandle copy, boolean idle);
+
+    /**
+     * Is called before the first run if an earlier survey of the instance had no such table, unlike
+     * for the tables that a starting server finds. Must not block.
+     */
+    default void onNewTable() {}
   }
 
   /**
@@ -177,6 +186,7 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
         .filter(polled -> !found.contains(polled.id()) && !polled.hasChangedSince(survey))
         .toList()
         .forEach(Polled::remove);
+    surveyed.add(survey.instance());
   }
 
   private Map<TableId, Polled> tablesOf(String instance) {
@@ -184,7 +194,15 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
   }
 
   private Polled findOrAdd(LocatedTable copy) {
-    return tablesOf(copy.instance()).computeIfAbsent(copy.stored().id(), id -> new Polled(copy));
+    return tablesOf(copy.instance()).computeIfAbsent(copy.stored().id(), id -> newPolled(copy));
+  }
+
+  private Polled newPolled(LocatedTable copy) {
+    Polled polled = new Polled(copy);
+    if (surveyed.contains(copy.instance())) {
+      polled.task.onNewTable();
+    }
+    return polled;
   }
 
   @Override
