@@ -140,7 +140,14 @@ class PartiqlIT {
                 .limit(1)
                 .consistentRead(true)
                 .returnConsumedCapacity("TOTAL"));
-    assertEquals(1.0, page.consumedCapacity().capacityUnits());
+    ExecuteStatementResponse second =
+        client.executeStatement(r ->
+            r.statement("SELECT * FROM Pql")
+                .limit(1)
+                .nextToken(page.nextToken())
+                .consistentRead(true)
+                .returnConsumedCapacity("TOTAL"));
+    assertEquals(1.0, second.consumedCapacity().capacityUnits());
     assertInvalid(
         "NextToken does not match request",
         () ->

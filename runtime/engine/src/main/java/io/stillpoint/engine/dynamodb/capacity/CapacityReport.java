@@ -1,5 +1,6 @@
 package io.stillpoint.engine.dynamodb.capacity;
 
+import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.engine.item.read.ItemPage;
 import io.stillpoint.engine.item.read.PageSpec;
 import io.stillpoint.engine.item.write.Transaction;
@@ -48,11 +49,30 @@ public final class CapacityReport {
     }
   }
 
-  /** Adds a page of a query or scan, and the items that it fetched for a local index. */
+  /** Adds a page of a query, and the items that it fetched for a local index. */
   public void addPage(PageSpec spec, ItemPage page) {
     CapacityUnits.Access access = CapacityUnits.read(spec.consistent());
     addRead(spec.table(), page.index(), access, page.scannedBytes());
     page.fetchedSizes().forEach(size -> addRead(spec.table(), null, access, size));
+  }
+
+  /**
+   * Adds a page of a scan, which also pays for the {@link ScannedPartitions} that it passes.
+   *
+   * @param segment null unless the scan is parallel
+   */
+  public void addScanPage(PageSpec spec, ItemPage page, KeyRange.@Nullable Segment segment) {
+    if (!isRequested()) {
+      return;
+    }
+    addPage(spec, page);
+    CapacityUnits.Access access = CapacityUnits.read(spec.consistent());
+    for (int i = ScannedPartitions.passed(spec.startKey(), page, segment); i > 0; i--) {
+      addRead(spec.table(), page.index(), access, 0);
+      if (!page.fetchedSizes().isEmpty()) {
+        addRead(spec.table(), null, access, 0);
+      }
+    }
   }
 
   /** Adds a write transaction. A replay counts as a read (API Reference, ClientRequestToken). */

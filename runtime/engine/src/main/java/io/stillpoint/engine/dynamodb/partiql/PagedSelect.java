@@ -154,7 +154,11 @@ final class PagedSelect implements StatementPlan {
               : reader.query(spec, queries.get(next.query()), descending, context);
       return read.thenApply(page -> {
         requireNonNull(page.items()).forEach(item -> out.raw(item.requireJson()));
-        capacity.addPage(spec, page);
+        if (scans()) {
+          capacity.addScanPage(spec, page, null);
+        } else {
+          capacity.addPage(spec, page);
+        }
         limit -= page.scannedCount();
         bytes += page.chargedBytes();
         next = after(requireNonNull(next).query(), page);

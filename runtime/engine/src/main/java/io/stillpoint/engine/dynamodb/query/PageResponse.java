@@ -3,10 +3,8 @@ package io.stillpoint.engine.dynamodb.query;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.item.read.ItemPage;
-import io.stillpoint.engine.item.read.PageSpec;
 import io.stillpoint.engine.item.read.ReadItem;
 import io.stillpoint.protocol.json.JsonWriter;
-import io.stillpoint.protocol.model.ReturnConsumedCapacity;
 import java.util.List;
 
 /** Builds the response to a Query or Scan. */
@@ -16,7 +14,7 @@ final class PageResponse {
 
   private PageResponse() {}
 
-  static Bytes of(PageSpec spec, ItemPage page, ReturnConsumedCapacity returnCapacity) {
+  static Bytes of(ItemPage page, CapacityReport capacity) {
     List<ReadItem> items = page.items();
     int itemBytes = items == null ? 0 : items.stream().mapToInt(i -> i.jsonLength() + 1).sum();
     JsonWriter out = new JsonWriter(itemBytes + ENVELOPE_BYTES).object();
@@ -29,8 +27,6 @@ final class PageResponse {
     if (page.lastKey() != null) {
       out.name("LastEvaluatedKey").value(page.lastKey());
     }
-    CapacityReport capacity = new CapacityReport(returnCapacity);
-    capacity.addPage(spec, page);
     capacity.writeObject(out);
     return out.endObject().toBytes();
   }

@@ -5,6 +5,7 @@ import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.ItemAccesses;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.RequestExpressions;
+import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.item.read.PageSpec;
 import io.stillpoint.engine.item.read.RangeReader;
 import io.stillpoint.engine.request.Caller;
@@ -52,6 +53,10 @@ public record QueryOperation(DataPlane engine) implements Operation {
             engine
                 .ranges()
                 .query(spec, keys, descending, context)
-                .thenApply(page -> PageResponse.of(spec, page, request.returnConsumedCapacity())));
+                .thenApply(page -> {
+                  CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
+                  capacity.addPage(spec, page);
+                  return PageResponse.of(page, capacity);
+                }));
   }
 }

@@ -6,6 +6,7 @@ import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.ItemAccesses;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.RequestExpressions;
+import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.item.read.PageSpec;
 import io.stillpoint.engine.item.read.RangeReader;
 import io.stillpoint.engine.request.Caller;
@@ -47,6 +48,10 @@ public record ScanOperation(DataPlane engine) implements Operation {
             engine
                 .ranges()
                 .scan(spec, segment, context)
-                .thenApply(page -> PageResponse.of(spec, page, request.returnConsumedCapacity())));
+                .thenApply(page -> {
+                  CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
+                  capacity.addScanPage(spec, page, segment);
+                  return PageResponse.of(page, capacity);
+                }));
   }
 }

@@ -2,6 +2,7 @@ package io.stillpoint.engine.item.read;
 
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.TableDefinition;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param scannedCount the number of items evaluated
  * @param lastKey the start key of the next page, or null at the end. As in DynamoDB, a full page
  *     has one even if no item follows, except in a query of a table without a sort key
+ * @param table the table as it was defined when the page was read
  * @param index the index that was read, or null for the table
  * @param scannedBytes the DynamoDB size of the evaluated entries of that table or index
  * @param chargedBytes how much of the 1 MB limit the evaluated entries took
@@ -24,6 +26,7 @@ public record ItemPage(
     int count,
     int scannedCount,
     @Nullable Map<String, AttributeValue> lastKey,
+    TableDefinition table,
     @Nullable IndexDefinition index,
     long scannedBytes,
     long chargedBytes,

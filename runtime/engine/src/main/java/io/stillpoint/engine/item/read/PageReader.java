@@ -117,6 +117,7 @@ final class PageReader {
         more && last != null
             ? SegmentMarker.mark(PaginationKeys.fromEntry(source, last), last.key(), segment)
             : null,
+        source.table().definition(),
         source.index(),
         scannedBytes,
         bounds.size(),

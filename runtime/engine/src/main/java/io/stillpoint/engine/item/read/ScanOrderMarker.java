@@ -47,6 +47,7 @@ record ScanOrderMarker(long since) {
         page.count(),
         page.scannedCount(),
         key,
+        page.table(),
         page.index(),
         page.scannedBytes(),
         page.chargedBytes(),
