@@ -197,12 +197,46 @@ class VectorIndexTest extends VerifyFixture {
   }
 
   @Test
+  void chargesSearchForItsResultsAndTheirVectors() {
+    write(5, vector("9 0") + ",'aVeryLongName':{'S':'" + "x".repeat(2000) + "'}");
+    String top = ",'ReturnConsumedCapacity':'TOTAL','ProjectionExpression':'k'";
+    String nearestOne = search("cos", "1 0", top).replace(":100", ":1");
+    assertContains("RequestBytes':1024", client.ok("SearchVectors", nearestOne));
+    String nearestTwo = nearestOne.replace("'TopK':1", "'TopK':2");
+    assertContains("RequestBytes':2203", client.ok("SearchVectors", nearestTwo));
+    assertContains(
+        "RequestBytes':2221", client.ok("SearchVectors", nearestTwo.replace("'k'", "'k, v'")));
+  }
+
+  @Test
+  void comparesFilterNumbersAsDoubles() {
+    String almostOne = "1.00000000000000000001";
+    String largest = "9." + "9".repeat(37) + "E125";
+    write(5, vector("1 0") + ",'g':{'S':'a'},'f':{'N':'" + almostOne + "'}");
+    write(6, vector("1 0") + ",'g':{'S':'a'},'f':{'N':'" + largest + "'}");
+    assertEquals("1=0.0 5=0.0", filtered("f = :f", "1"));
+    assertEquals("1=0.0 5=0.0", filtered("f IN (:f)", "0.99999999999999999999"));
+    assertEquals("1=0.0 5=0.0", filtered("f BETWEEN :f AND :f", almostOne));
+    assertEquals("6=0.0", filtered(":f < f", "1"));
+    assertEquals("6=0.0", filtered("f >= :f", largest));
+  }
+
+  private String filtered(String filter, String number) {
+    return scores(
+        search(
+            "euc",
+            "1 0",
+            IN_A.replace("g = :g", "g = :g AND " + filter)
+                .replace("}}", "},':f':{'N':'" + number + "'}}")));
+  }
+
+  @Test
   void rejectsInvalidRequests() {
     Map.of(
             vector("1 2 3"),
-            "Invalid size for parameter v, Expected: 2, Actual: 3. IndexName: cos",
+            "were invalid. Invalid size for parameter v, Expected: 2, Actual: 3 IndexName: cos",
             "'v':{'NS':['1','2']}",
-            "Invalid type for parameter v, Expected: L, Actual: NS",
+            "Invalid type for parameter v, Expected: 32-bit floating point number list IndexName: cos",
             "'v':{'L':[{'N':'1'},{'S':'2'}]}",
             "v[1], Expected: 32-bit floating point number, Actual: S",
             vector("3.41E38 0"),
@@ -221,34 +255,47 @@ class VectorIndexTest extends VerifyFixture {
 
     Map.of(
             search("cos", "1 2 3", ""),
-                "Input search vector dimension 3 does not match vector index dimension 2",
-            search("cos", "1 1E39", ""), "Search vector contains invalid values",
-            search("cos", "1 NaN", ""), "Search vector contains invalid values",
+            "Input search vector dimension 3 does not match vector index dimension 2",
+            search("cos", "1 1E39", ""),
+            "Search vector contains invalid values",
+            search("cos", "1 NaN", ""),
+            "Search vector contains invalid values",
             search("cos", "1 2", "").replace(":100", ":101"),
-                "Provided TopK value '101' is out of valid range",
-            search("cos", "1 2", ",'ProjectionExpression':null"), "SerializationException",
-            search("none", "1 2", ""), "The table does not have the specified index: none",
-            search("euc", "1 2", ""), "SearchConditionExpression must be provided",
-            search("euc", "1 2", IN_A.replace("{'S':'a'}", "{'N':'1'}")), "value of type S",
-            search("cos", "1 2", IN_A), "not in SearchSchema. Invalid attribute: g")
+            "Provided TopK value '101' is out of valid range",
+            search("cos", "1 2", ",'ProjectionExpression':null"),
+            "SerializationException: invalid type: null, expected a string at line 1 column 112",
+            search("cos", "1 2", "").replace("'TopK':100,", ""),
+            "ValidationException: missing field `TopK` at line 1 column 74",
+            search("none", "1 2", ""),
+            "The table does not have the specified index: none",
+            search("euc", "1 2", ""),
+            "SearchConditionExpression must be provided",
+            search("euc", "1 2", IN_A.replace("{'S':'a'}", "{'N':'1'}")),
+            "value of type S",
+            search("cos", "1 2", IN_A),
+            "not in SearchSchema. Invalid attribute: g")
         .forEach((request, message) -> assertRejected(message, "SearchVectors", request));
+    String notEquality =
+        "must use = on the HASH attribute, not inside OR or NOT; HASH attribute: g";
     Map.of(
             "g > :g",
-            "Invalid comparator",
+            notEquality,
             "g = :g OR f = :g",
-            "Invalid comparator",
+            notEquality,
             "NOT g = :g",
-            "Invalid comparator",
+            notEquality,
             "g = :g AND g <> :g",
-            "Invalid comparator",
+            notEquality,
             "g = :g AND begins_with(f, :g)",
-            "Invalid comparator",
+            "not allowed in a search condition; function: begins_with",
+            "g = :g AND :g IN (:g) AND size(f) <> :g",
+            "not allowed in a search condition; function: size",
             "g = :g AND f.a = :g",
             "top-level",
             "g = :g" + " AND f = :g".repeat(50),
-            "more than 50",
+            "number of conditions: 51, maximum: 50",
             "f = :g",
-            "must be provided")
+            "must have all HASH attributes")
         .forEach((condition, message) ->
             assertRejected(
                 message, "SearchVectors", search("euc", "1 2", IN_A.replace("g = :g", condition))));
@@ -383,7 +430,7 @@ class VectorIndexTest extends VerifyFixture {
             server.engine.tables,
             server.engine.deployment.get(WriteNotices.class));
     SearchSpec spec =
-        new SearchSpec(TableRef.of("Far"), "cos", Bytes.wrap(new byte[8]), 1, null, null);
+        new SearchSpec(TableRef.of("Far"), "cos", Bytes.wrap(new byte[8]), 1, null, null, false);
     for (int size : new int[] {1, 64 << 20}) {
       EntryKey key = new EntryKey(Bytes.utf8("p"), Bytes.utf8("s"));
       Bytes value =
@@ -482,10 +529,10 @@ class VectorIndexTest extends VerifyFixture {
     client.ok("CreateTable", table("Texts", DEFINITIONS.replace("'N'", "'S'"), INDEXES));
     server.engine.awaitStatus("Texts", "ACTIVE");
     Map.of(
-            "f < :g",
-            "Invalid comparator",
+            ":g >= f AND f < :g",
+            "only on Number (N) attributes; operator: >=, attribute: f, attribute type: S",
             "f BETWEEN :g AND :g",
-            "Invalid comparator",
+            "operator: BETWEEN, attribute: f",
             "f IN (:g, f)",
             "IN")
         .forEach((filter, message) ->

@@ -1,41 +1,50 @@
 package io.stillpoint.protocol.expression;
 
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.protocol.error.ServiceException;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A SearchConditionExpression whose placeholders have been resolved. It has the grammar of a
- * filter, but only top-level attributes, and no functions except those that test for existence.
- * Immutable and thread-safe.
+ * filter, but only top-level attributes, and no functions except those that test for existence. The
+ * rules and messages were observed in DynamoDB. Immutable and thread-safe.
  */
 public final class SearchCondition {
-  /** Observed in DynamoDB. */
   private static final int MAX_CONDITIONS = 50;
 
-  private final Condition filter;
+  private final ReferencedAttributes attributes;
+  private final Set<String> names;
+  private final DoubleFilter filter;
 
-  /** The attributes that the expression compares by order. */
-  private final Set<String> ordered = new HashSet<>();
+  /** The first operator that compares each attribute by order, in the order of the text. */
+  private final Map<String, String> rangeOperators = new LinkedHashMap<>();
 
   /** The values that the whole expression requires attributes to equal. */
   private final Map<String, AttributeValue> equalities = new HashMap<>();
 
   SearchCondition(Syntax expression, Binding binding) {
-    filter = new Condition(ExpressionKind.SEARCH_CONDITION, expression, binding);
-    if (!filter.attributes().nested().isEmpty()) {
+    // The checks of every condition come first, and see the exact numbers.
+    attributes = new Condition(ExpressionKind.SEARCH_CONDITION, expression, binding).attributes();
+    names = Collections.unmodifiableSet(attributes.all());
+    if (!attributes.nested().isEmpty()) {
       throw binding.invalid("Only top-level attributes are allowed");
     }
-    if (inspect(expression, true, binding) > MAX_CONDITIONS) {
-      throw binding.invalid("The expression has more than " + MAX_CONDITIONS + " conditions");
+    int conditions = inspect(expression, true, binding);
+    if (conditions > MAX_CONDITIONS) {
+      throw binding.invalid(
+          "The expression contains too many conditions; number of conditions: %s, maximum: %s"
+              .formatted(conditions, MAX_CONDITIONS));
     }
+    filter = new DoubleFilter(expression, binding);
   }
 
   /**
@@ -51,22 +60,24 @@ public final class SearchCondition {
     } else if (part instanceof Syntax.Not not) {
       return inspect(not.part(), false, binding);
     } else if (part instanceof Syntax.Call call && !call.function().endsWith("_exists")) {
-      throw invalidComparator();
+      throw binding.invalid(
+          "The function is not allowed in a search condition; function: " + call.function());
     } else if (part instanceof Syntax.In in) {
       inspect(in.operand(), false, binding);
       if (!in.candidates().stream().allMatch(Syntax.Value.class::isInstance)) {
         throw binding.invalid("The list of IN can contain only values");
       }
     } else if (part instanceof Syntax.Between between) {
-      addOrdered(List.of(between.operand(), between.lower(), between.upper()), binding);
-    } else if (part instanceof Syntax.Comparison comparison) {
-      if (!Set.of("=", "<>").contains(comparison.operator())) {
-        addOrdered(List.of(comparison.left(), comparison.right()), binding);
-      }
-      inspect(List.of(comparison.left(), comparison.right()), false, binding);
-      if (required && comparison.operator().equals("=")) {
-        addEquality(comparison.left(), comparison.right(), binding);
-        addEquality(comparison.right(), comparison.left(), binding);
+      List<Syntax> operands = List.of(between.operand(), between.lower(), between.upper());
+      inspect(operands, false, binding);
+      addRange("BETWEEN", operands, binding);
+    } else if (part instanceof Syntax.Comparison(String operator, Syntax left, Syntax right)) {
+      inspect(List.of(left, right), false, binding);
+      if (!Set.of("=", "<>").contains(operator)) {
+        addRange(operator, List.of(left, right), binding);
+      } else if (required && operator.equals("=")) {
+        addEquality(left, right, binding);
+        addEquality(right, left, binding);
       }
     }
     return 1;
@@ -80,22 +91,11 @@ public final class SearchCondition {
     return conditions;
   }
 
-  private void addOrdered(List<Syntax> operands, Binding binding) {
-    inspect(operands, false, binding);
+  private void addRange(String operator, List<Syntax> operands, Binding binding) {
     for (Syntax operand : operands) {
       if (operand instanceof Syntax.Path path) {
-        ordered.add(binding.path(path).topLevel());
+        rangeOperators.putIfAbsent(binding.path(path).topLevel(), operator);
       }
-    }
-  }
-
-  /**
-   * Throws VALIDATION if the expression applies a range to an attribute that is not a number, as
-   * DynamoDB is reported to.
-   */
-  public void checkComparators(KeyAttribute attribute) {
-    if (attribute.type() != AttributeValue.Type.N && ordered.contains(attribute.name())) {
-      throw invalidComparator();
     }
   }
 
@@ -105,28 +105,58 @@ public final class SearchCondition {
     }
   }
 
-  /** Returns the whole expression as a predicate. */
-  public Condition filter() {
-    return filter;
+  /** Returns the attributes that the expression names, in its order. */
+  public Set<String> attributes() {
+    return names;
   }
 
   /**
-   * Returns the value that the expression selects for a HASH attribute, or null if it does not name
-   * the attribute.
+   * Returns the exact value that the expression selects for a HASH attribute.
    *
-   * @throws ServiceException VALIDATION if it names the attribute in any other way than in one
-   *     equality that every result must satisfy
+   * @throws ServiceException VALIDATION unless it names the attribute once, in an equality that
+   *     every result must satisfy
    */
-  public @Nullable AttributeValue valueOf(String hash) {
-    int mentions = Collections.frequency(filter.attributes().mentioned(), hash);
-    if (mentions > (equalities.containsKey(hash) ? 1 : 0)) {
-      throw invalidComparator();
+  public AttributeValue valueOf(String hash) {
+    int mentions = Collections.frequency(attributes.mentioned(), hash);
+    if (mentions == 0) {
+      throw ServiceException.validation(
+          "SearchConditionExpression must have all HASH attributes in configured SearchSchema");
     }
-    return equalities.get(hash);
+    AttributeValue value = equalities.get(hash);
+    if (value == null || mentions > 1) {
+      throw ServiceException.validation(
+          "SearchConditionExpression must use = on the HASH attribute, not inside OR or NOT; HASH"
+              + " attribute: "
+              + hash);
+    }
+    return value;
   }
 
-  private static ServiceException invalidComparator() {
-    return ExpressionKind.SEARCH_CONDITION.invalid(
-        "Invalid comparator used in SearchConditionExpression");
+  /** Throws VALIDATION for the first range on an attribute of the schema that is not a number. */
+  public void checkRanges(List<KeyAttribute> searchSchema) {
+    rangeOperators.forEach((name, operator) -> {
+      for (KeyAttribute attribute : searchSchema) {
+        if (attribute.name().equals(name) && attribute.type() != AttributeValue.Type.N) {
+          throw ServiceException.validation(
+              "SearchConditionExpression allows this operator only on Number (N) attributes;"
+                  + " operator: %s, attribute: %s, attribute type: %s"
+                      .formatted(operator, name, attribute.type()));
+        }
+      }
+    });
+  }
+
+  /**
+   * Evaluates the expression against canonical JSON, comparing numbers as doubles. The caller must
+   * select the entries by the exact {@linkplain #valueOf HASH value}.
+   *
+   * @throws EvaluationTimeoutException if the deadline passes
+   */
+  public boolean test(Bytes item, Deadline deadline) {
+    return test(CanonicalJson.attributes(item, names), deadline);
+  }
+
+  boolean test(Map<String, AttributeValue> item, Deadline deadline) {
+    return filter.test(item, deadline);
   }
 }

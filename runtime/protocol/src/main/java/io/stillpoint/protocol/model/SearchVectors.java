@@ -11,7 +11,6 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.format.entry.VectorEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.VectorSchema;
-import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.Expression;
 import io.stillpoint.protocol.json.Json;
@@ -62,12 +61,7 @@ public record SearchVectors(
    * @throws ServiceException with DynamoDB's error if the body is invalid
    */
   public static SearchVectors from(Json.Obj request) {
-    for (Shape.Member member : SHAPE.members()) {
-      // Observed in DynamoDB: unlike in other operations, null does not mean absent.
-      if (request.members().get(member.name()) == Json.Null.INSTANCE) {
-        throw new ServiceException(ErrorType.SERIALIZATION, member.name() + " must not be null");
-      }
-    }
+    SearchVectorsMembers.check(request);
     Input input = Input.validate(request, SHAPE);
     int topK = input.clampedInt("TopK", 0);
     if (topK > MAX_TOP_K) {

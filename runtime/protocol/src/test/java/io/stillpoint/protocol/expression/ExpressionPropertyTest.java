@@ -308,7 +308,7 @@ class ExpressionPropertyTest {
         case UPDATE ->
             cache.update(Expression.of(text), placeholders()).apply(Map.of(), item, LATER);
         case SEARCH_CONDITION ->
-            cache.searchCondition(Expression.of(text), placeholders()).filter().test(item, LATER);
+            cache.searchCondition(Expression.of(text), placeholders()).test(item, LATER);
         case PROJECTION -> cache.projection(Expression.of(text), placeholders()).apply(item, LATER);
         case KEY_CONDITION -> cache.keyCondition(Expression.of(text), placeholders()).conditions();
         default -> cache.condition(kind, Expression.of(text), placeholders()).test(item, LATER);

@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Vectors {
   private static final String INVALID = "One or more parameter values were invalid. ";
-  private static final String NOT_VALID =
-      "One or more parameter values are not valid. One or more parameter values were invalid . ";
 
   private Vectors() {}
 
@@ -39,13 +37,12 @@ public final class Vectors {
       AttributeValue value = written(attribute.name(), item, updated);
       if (problem == null && value != null && value.type() != attribute.type()) {
         problem =
-            INVALID
-                + "Attribute '%s' type mismatch. Expected: %s, Actual: %s"
-                    .formatted(attribute.name(), attribute.type(), value.type());
+            "Attribute '%s' type mismatch. Expected: %s, Actual: %s."
+                .formatted(attribute.name(), attribute.type(), value.type());
       }
     }
     if (problem != null) {
-      throw ServiceException.validation(problem + ". IndexName: " + index);
+      throw ServiceException.validation(INVALID + problem + " IndexName: " + index);
     }
   }
 
@@ -58,13 +55,12 @@ public final class Vectors {
   private static @Nullable String problem(VectorSchema schema, AttributeValue value) {
     String parameter = " for parameter " + schema.attribute();
     if (!(value instanceof AttributeValue.L list)) {
-      return NOT_VALID + "Invalid type" + parameter + ", Expected: L, Actual: " + value.type();
+      return "Invalid type" + parameter + ", Expected: 32-bit floating point number list";
     }
     int size = list.values().size();
     if (size != schema.dimensions()) {
-      return NOT_VALID
-          + "Invalid size%s, Expected: %s, Actual: %s"
-              .formatted(parameter, schema.dimensions(), size);
+      return "Invalid size%s, Expected: %s, Actual: %s"
+          .formatted(parameter, schema.dimensions(), size);
     }
     for (int i = 0; i < size; i++) {
       if (!VectorEntry.isElement(list.values().get(i))) {
@@ -76,11 +72,9 @@ public final class Vectors {
 
   private static String elementProblem(String parameter, AttributeValue element) {
     return element instanceof AttributeValue.N n
-        ? NOT_VALID
-            + "Invalid value%s, Value: %s is outside valid range [-3.4028235E38, 3.4028235E38]"
-                .formatted(parameter, n.value())
-        : INVALID
-            + "Invalid type%s, Expected: 32-bit floating point number, Actual: %s"
-                .formatted(parameter, element.type());
+        ? "Invalid value%s, Value: %s is outside valid range [-3.4028235E38, 3.4028235E38]."
+            .formatted(parameter, n.value())
+        : "Invalid type%s, Expected: 32-bit floating point number, Actual: %s."
+            .formatted(parameter, element.type());
   }
 }

@@ -51,7 +51,8 @@ public record SearchVectorsOperation(DataPlane engine) implements Operation {
             request.vector(),
             request.topK(),
             condition,
-            projection);
+            projection,
+            request.returnConsumedCapacity() != ReturnConsumedCapacity.NONE);
     return Call.of(
         List.of(request.table()),
         () -> List.of(Access.index("SearchVectors", spec.table(), spec.indexName())),
@@ -89,7 +90,7 @@ public record SearchVectorsOperation(DataPlane engine) implements Operation {
     out.endArray();
     if (returnCapacity != ReturnConsumedCapacity.NONE) {
       out.name("ConsumedCapacity").object();
-      out.member("VectorSearchRequestBytes", CapacityUnits.vectorBytes(result.scannedBytes()))
+      out.member("VectorSearchRequestBytes", CapacityUnits.vectorBytes(result.billedBytes()))
           .endObject();
     }
     return out.endObject().toBytes();

@@ -20,7 +20,7 @@ final class NearestEntries {
   private static final Comparator<Candidate> NEAREST_FIRST =
       Comparator.comparingDouble(Candidate::rank).thenComparing(Candidate::key);
 
-  private record Candidate(double rank, EntryKey key, Match match) {}
+  private record Candidate(double rank, EntryKey key, Match match, long billedBytes) {}
 
   private final SearchSpec spec;
   private final VectorSchema schema;
@@ -49,8 +49,10 @@ final class NearestEntries {
       return;
     }
     Bytes json = VectorEntry.json(value, schema);
-    if (spec.condition() == null || spec.condition().filter().test(json, deadline)) {
-      keep(new Candidate(rank, entry.key(), project(value, json, score)));
+    if (spec.condition() == null || spec.condition().test(json, deadline)) {
+      Match match = project(value, json, score);
+      long billedBytes = spec.billed() ? SearchCharge.ofResult(json, match.vector()) : 0;
+      keep(new Candidate(rank, entry.key(), match, billedBytes));
     }
   }
 
@@ -82,6 +84,8 @@ final class NearestEntries {
   /** Returns the result for the entries offered so far. */
   SearchResult result() {
     List<Match> matches = nearest.stream().sorted(NEAREST_FIRST).map(Candidate::match).toList();
-    return new SearchResult(matches, schema.attribute(), scanned, scannedBytes);
+    long billedBytes =
+        SearchCharge.fixedPart(schema) + nearest.stream().mapToLong(Candidate::billedBytes).sum();
+    return new SearchResult(matches, schema.attribute(), scanned, scannedBytes, billedBytes);
   }
 }

@@ -10,9 +10,14 @@ import java.util.List;
  * @param vectorAttribute the name of the index's vector attribute
  * @param scannedCount the number of entries that were compared
  * @param scannedBytes their DynamoDB size
+ * @param billedBytes the {@link SearchCharge}; meaningful only if the search was {@code billed}
  */
 public record SearchResult(
-    List<Match> matches, String vectorAttribute, long scannedCount, long scannedBytes) {
+    List<Match> matches,
+    String vectorAttribute,
+    long scannedCount,
+    long scannedBytes,
+    long billedBytes) {
   /**
    * One item of the result.
    *

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param limit maximum number of results, at least 1
  * @param condition null to search all entries
  * @param projection null for all projected attributes except the vector
+ * @param billed whether to compute {@link SearchResult#billedBytes}, which decodes entries
  */
 public record SearchSpec(
     TableRef table,
@@ -33,7 +34,8 @@ public record SearchSpec(
     Bytes vector,
     int limit,
     @Nullable SearchCondition condition,
-    @Nullable Projection projection) {
+    @Nullable Projection projection,
+    boolean billed) {
 
   /**
    * Returns the vector index to search.
@@ -71,18 +73,21 @@ public record SearchSpec(
                 + name);
       }
     }
+    KeyRange range =
+        index.key().equals(KeySchema.NONE) ? new KeyRange.OfSpace(null, null) : partitionIn(index);
     if (condition != null) {
-      index.attributes().forEach(condition::checkComparators);
+      condition.checkRanges(index.attributes());
     }
-    if (index.key().equals(KeySchema.NONE)) {
-      return new KeyRange.OfSpace(null, null);
-    }
-    KeyAttribute hash = index.key().hash();
-    AttributeValue value = condition == null ? null : condition.valueOf(hash.name());
-    if (value == null) {
+    return range;
+  }
+
+  private KeyRange partitionIn(IndexDefinition index) {
+    if (condition == null) {
       throw ServiceException.validation(
           "SearchConditionExpression must be provided when SearchSchema has a HASH key");
     }
+    KeyAttribute hash = index.key().hash();
+    AttributeValue value = condition.valueOf(hash.name());
     if (!IndexKeys.hasValidKey(index, Map.of(hash.name(), value))) {
       throw ServiceException.invalidParameter(
           "The SearchConditionExpression must compare the HASH key "
@@ -95,6 +100,6 @@ public record SearchSpec(
   }
 
   private Set<String> filterAttributes() {
-    return condition == null ? Set.of() : condition.filter().attributes().all();
+    return condition == null ? Set.of() : condition.attributes();
   }
 }
