@@ -103,26 +103,15 @@ public final class Numbers {
     }
   }
 
-  /** Parses an exponent, clamping it to ±1,000,000 to prevent overflow. */
+  /** Parses an exponent of at most 64 bits, as DynamoDB does, and clamps it to ±1,000,000. */
   private static int parseExponent(String text, int start) {
-    int i = start;
-    boolean negative = false;
-    if (i < text.length() && (text.charAt(i) == '-' || text.charAt(i) == '+')) {
-      negative = text.charAt(i) == '-';
-      i++;
-    }
-    if (i == text.length()) {
-      throw new NumberFormatException("no exponent");
-    }
-    int value = 0;
-    for (; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c < '0' || c > '9') {
+    for (int i = start; i < text.length(); i++) {
+      // Long.parseLong would accept the digits of other scripts.
+      if (text.charAt(i) > '9') {
         throw new NumberFormatException("unexpected character");
       }
-      value = Math.min(1_000_000, value * 10 + (c - '0'));
     }
-    return negative ? -value : value;
+    return Math.clamp(Long.parseLong(text, start, text.length(), 10), -1_000_000, 1_000_000);
   }
 
   private static BigDecimal checkAndScale(BigDecimal mantissa, int exponent) {

@@ -122,7 +122,7 @@ class NumbersTest {
           }
           assertThrows(NumberRangeException.class, () -> Numbers.parse("9".repeat(1_000_000)));
           assertThrows(
-              NumberRangeException.class, () -> Numbers.parse("1E" + "9".repeat(1_000_000)));
+              NumberFormatException.class, () -> Numbers.parse("1E" + "9".repeat(1_000_000)));
         });
   }
 }

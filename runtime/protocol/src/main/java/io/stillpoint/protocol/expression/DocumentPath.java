@@ -41,6 +41,17 @@ record DocumentPath(List<Element> elements) {
     return ((Attribute) elements.get(0)).name();
   }
 
+  /** Returns the UTF-8 bytes of the attribute names. List indexes count nothing. */
+  long nameBytes() {
+    long bytes = 0;
+    for (Element element : elements) {
+      if (element instanceof Attribute attribute) {
+        bytes += Strings.utf8Length(attribute.name());
+      }
+    }
+    return bytes;
+  }
+
   boolean isNested() {
     return elements.size() > 1;
   }

@@ -35,10 +35,8 @@ final class TokenStream {
     if (text.chars().allMatch(c -> Lexer.isSpace((char) c))) {
       throw kind.invalid("The expression can not be empty;");
     }
-    int size = utf8Length(text);
-    if (size > MAX_BYTES) {
-      throw kind.invalid(
-          "Expression size has exceeded the maximum allowed size; expression size: " + size);
+    if (utf8Length(text) > MAX_BYTES) {
+      throw kind.invalid("Expression size has exceeded the maximum allowed size;");
     }
     this.tokens = Lexer.tokenize(text);
   }

@@ -2,12 +2,12 @@ package io.stillpoint.protocol.expression;
 
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.ItemSize;
-import io.stillpoint.format.item.Strings;
 import io.stillpoint.protocol.expression.Syntax.Action;
 import io.stillpoint.protocol.expression.Syntax.Clause;
 import io.stillpoint.protocol.expression.Syntax.ClauseKind;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -50,20 +50,25 @@ final class UpdateBinder {
     for (Clause clause : update.clauses()) {
       clause.actions().forEach(action -> actions.add(action(clause.kind(), action)));
     }
-    return new UpdateProgram(targets, actions, tree, binding, assignedBytes(update, targets));
+    return new UpdateProgram(targets, actions, tree, binding, givenBytes(update, targets));
   }
 
-  /** Sums the sizes in bytes of the SET clause's target names and of each use of a value. */
-  private long assignedBytes(Syntax.Update update, List<DocumentPath> targets) {
+  /**
+   * Sums the bytes that SET and ADD are given: the names in each target, and each use of a value.
+   * Stops above the item size limit, because one large value can be used hundreds of times.
+   */
+  private long givenBytes(Syntax.Update update, List<DocumentPath> targets) {
     long[] size = new long[1];
-    int actionIndex = 0;
+    Iterator<DocumentPath> target = targets.iterator();
     for (Clause clause : update.clauses()) {
+      boolean counts = clause.kind() == ClauseKind.SET || clause.kind() == ClauseKind.ADD;
       for (Action action : clause.actions()) {
-        if (clause.kind() == ClauseKind.SET && size[0] <= ItemSize.MAX_ITEM_SIZE) {
-          size[0] += Strings.utf8Length(targets.get(actionIndex).topLevel());
-          visit(action.value(), path -> {}, value -> size[0] += ItemSize.of(binding.value(value)));
+        DocumentPath path = target.next();
+        if (counts && size[0] <= ItemSize.MAX_ITEM_SIZE) {
+          size[0] += path.nameBytes();
+          visit(
+              action.value(), operand -> {}, value -> size[0] += ItemSize.of(binding.value(value)));
         }
-        actionIndex++;
       }
     }
     return size[0];
@@ -117,8 +122,8 @@ final class UpdateBinder {
     return switch (type) {
       case S -> "STRING";
       case N -> "NUMBER";
-      case B -> "BINARY";
-      case BOOL -> "BOOLEAN";
+      case B -> "Binary";
+      case BOOL -> "BOOL";
       case NULL -> "NULL";
       case L -> "LIST";
       case M -> "MAP";

@@ -29,7 +29,7 @@ public final class UpdateProgram implements Weighted {
   private final List<UpdateAction> actions;
   private final PathTree tree;
   private final ReferencedAttributes attributes;
-  private final long assignedBytes;
+  private final long givenBytes;
   private final long weight;
 
   /** Creates a program from parallel lists of targets and actions, and the trie of the targets. */
@@ -38,13 +38,13 @@ public final class UpdateProgram implements Weighted {
       List<UpdateAction> actions,
       PathTree tree,
       Binding binding,
-      long assignedBytes) {
+      long givenBytes) {
     this.targets = List.copyOf(targets);
     this.actions = List.copyOf(actions);
     this.tree = tree;
     attributes = binding.attributes();
     weight = binding.weight();
-    this.assignedBytes = assignedBytes;
+    this.givenBytes = givenBytes;
   }
 
   /**
@@ -56,11 +56,13 @@ public final class UpdateProgram implements Weighted {
   }
 
   /**
-   * Returns the size in bytes of the names and values in the SET clause, independent of any item.
-   * The count ends once it exceeds the item size limit.
+   * Rejects an update whose SET and ADD actions are given more bytes than an item may have, however
+   * small the item would stay. DynamoDB checks this before it reads the item, except in PartiQL.
    */
-  public long assignedBytes() {
-    return assignedBytes;
+  public void checkOwnSize() {
+    if (givenBytes > ItemSize.MAX_ITEM_SIZE) {
+      throw ServiceException.validation(TOO_LARGE);
+    }
   }
 
   @Override

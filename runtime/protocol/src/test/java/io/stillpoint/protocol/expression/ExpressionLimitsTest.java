@@ -26,8 +26,7 @@ class ExpressionLimitsTest {
   void enforcesSizeLimits() {
     assertDoesNotThrow(() -> bind(PROJECTION, "x".repeat(4096)));
     assertRejected(
-        "Invalid ProjectionExpression: Expression size has exceeded the maximum allowed size;"
-            + " expression size: 4097",
+        "Invalid ProjectionExpression: Expression size has exceeded the maximum allowed size;",
         () -> bind(PROJECTION, "é".repeat(2048) + "x"));
     assertDoesNotThrow(() -> bind(PROJECTION, "a" + ".a".repeat(31)));
     assertRejected(

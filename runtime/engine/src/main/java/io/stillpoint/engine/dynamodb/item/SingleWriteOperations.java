@@ -8,8 +8,6 @@ import io.stillpoint.engine.item.write.Precondition;
 import io.stillpoint.engine.item.write.PutAction;
 import io.stillpoint.engine.item.write.UpdateAction;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.format.item.ItemSize;
-import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.UpdateProgram;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.model.DeleteItem;
@@ -36,9 +34,8 @@ public record SingleWriteOperations(DataPlane engine) {
     RequestExpressions binder = engine.binder(options.attributes());
     UpdateProgram program = binder.update(request.updateExpression());
     Precondition precondition = bindCondition(binder, options);
-    if (program != null && program.assignedBytes() > ItemSize.MAX_ITEM_SIZE) {
-      // Observed in DynamoDB: this check precedes the condition and ignores the stored item.
-      throw ServiceException.validation(UpdateProgram.TOO_LARGE);
+    if (program != null) {
+      program.checkOwnSize();
     }
     UpdateAction action = new UpdateAction(request.key(), program, precondition);
     return new SingleWriteCall(engine, action, options);

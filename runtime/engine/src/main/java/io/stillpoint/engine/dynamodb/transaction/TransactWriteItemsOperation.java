@@ -77,6 +77,9 @@ public record TransactWriteItemsOperation(DataPlane engine) implements Operation
         binder.precondition(
             Expression.of(action.conditionExpression()), action.onConditionCheckFailure());
     binder.requireAllUsed();
+    if (program != null) {
+      program.checkOwnSize();
+    }
     return switch (action.kind()) {
       case PUT -> new PutAction(StoredItem.of(action.item()), precondition);
       case UPDATE -> new UpdateAction(action.item(), program, precondition);
