@@ -140,7 +140,7 @@ class MultiAttributeKeysIT {
     for (String where : List.of("", " WHERE p = 'x' AND q = 'yz'")) {
       String statement = "SELECT pk FROM \"" + table.name() + "\".multi" + where;
       assertRejected(
-          "has a multi-attribute key", () -> client.executeStatement(r -> r.statement(statement)));
+          "multi-attribute HASH keys", () -> client.executeStatement(r -> r.statement(statement)));
     }
   }
 

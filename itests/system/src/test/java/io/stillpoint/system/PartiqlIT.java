@@ -119,7 +119,7 @@ class PartiqlIT {
     assertEquals("5|", pages("select * from Pql where pk = 'p1' and sk > 4;"));
     assertEquals("54|3|", pages("SELECT sk FROM Pql WHERE pk = 'p1' ORDER BY sk DESC"));
     assertEquals(
-        "67|80|12||", pages("SELECT * FROM Pql WHERE pk IN ['p0', 'p2'] ORDER BY pk DESC"));
+        "87|62|10||", pages("SELECT * FROM Pql WHERE pk IN ['p0', 'p2'] ORDER BY pk DESC"));
     assertEquals(
         "17|8|", pages("SELECT * FROM Pql WHERE pk = 'p0' AND sk = 1 OR pk = 'p2' AND sk >= 7"));
     assertEquals(

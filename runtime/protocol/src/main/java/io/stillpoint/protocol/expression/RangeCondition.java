@@ -44,6 +44,19 @@ public record RangeCondition(Operator operator, List<AttributeValue> operands) {
     operands = List.copyOf(operands);
   }
 
+  /** Returns whether a value is the inclusive bound at which a read in some direction ends. */
+  public boolean endsAt(AttributeValue value, boolean backward) {
+    boolean inclusive =
+        switch (operator) {
+          case EQUAL, BETWEEN -> true;
+          case LESS_OR_EQUAL -> !backward;
+          case GREATER_OR_EQUAL -> backward;
+          case LESS, GREATER, BEGINS_WITH -> false;
+        };
+    AttributeValue bound = backward ? operands.getFirst() : operands.getLast();
+    return inclusive && KeyCodec.encode(bound).equals(KeyCodec.encode(value));
+  }
+
   /** Returns the encoded sort keys that meet this condition. */
   public SortRange toSortRange(SortKeyLayout layout) {
     Bytes value = KeyCodec.encode(operands.get(0));

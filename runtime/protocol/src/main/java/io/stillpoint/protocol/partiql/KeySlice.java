@@ -22,6 +22,17 @@ import org.jspecify.annotations.Nullable;
 record KeySlice(Map<KeyAttribute, RangeCondition> conditions) {
   static final KeySlice ALL = new KeySlice(Map.of());
 
+  /** Returns whether the slices have equal conditions on each attribute that both constrain. */
+  boolean agreesWith(KeySlice other) {
+    for (Map.Entry<KeyAttribute, RangeCondition> entry : other.conditions.entrySet()) {
+      RangeCondition own = conditions.get(entry.getKey());
+      if (own != null && !own.equals(entry.getValue())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** Returns a slice that contains at least the keys that are in both slices. */
   KeySlice intersect(KeySlice other) {
     Map<KeyAttribute, RangeCondition> both = new HashMap<>(conditions);
@@ -31,7 +42,6 @@ record KeySlice(Map<KeyAttribute, RangeCondition> conditions) {
   }
 
   private static RangeCondition narrow(RangeCondition a, RangeCondition b) {
-
     if (isLowerBound(a) && isUpperBound(b)) {
       return new RangeCondition(
           Operator.BETWEEN, List.of(a.operands().get(0), b.operands().get(0)));

@@ -13,7 +13,13 @@ import java.util.Set;
 /** Maps an ORDER BY clause, which may be empty, to the order and direction of queries. */
 record ResultOrder(WhereClause where, List<Statement.Order> terms) {
   boolean readsBackward() {
-    return where.key().sort().stream().anyMatch(this::isDescending);
+    return namesOnlyPartitionKey() || where.key().sort().stream().anyMatch(this::isDescending);
+  }
+
+  /** DynamoDB then reads each partition backward, whichever direction the clause asks for. */
+  private boolean namesOnlyPartitionKey() {
+    return !terms.isEmpty()
+        && where.key().sort().stream().allMatch(attribute -> position(attribute) == terms.size());
   }
 
   /** Compares by the partition key attributes in the clause, and then by the remaining ones. */

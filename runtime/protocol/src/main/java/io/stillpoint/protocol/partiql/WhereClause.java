@@ -1,5 +1,7 @@
 package io.stillpoint.protocol.partiql;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.KeySchema;
@@ -11,11 +13,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the conditions that a WHERE clause places on the key of a table or index. Methods throw a
- * ValidationException if such a condition has a value of the wrong type.
+ * Finds the conditions that a WHERE clause places on the key of a table or index.
  *
  * @param root null if the statement has no WHERE clause
  */
@@ -30,6 +32,8 @@ public record WhereClause(
 
   /**
    * Returns the key of the only item that can match, or null if a key attribute has no equality.
+   *
+   * @throws ServiceException VALIDATION if a value of that key has the wrong type
    */
   public @Nullable Map<String, AttributeValue> itemKey() {
     Map<String, AttributeValue> item = new HashMap<>();
@@ -37,13 +41,15 @@ public record WhereClause(
       for (Syntax part : conjuncts(root)) {
         List<RangeCondition> conditions = conditionsOn(attribute, part);
         if (conditions.size() == 1 && conditions.get(0).operator() == Operator.EQUAL) {
-          item.putIfAbsent(
-              attribute.name(), checkType(attribute, conditions.get(0).operands().get(0)));
+          item.putIfAbsent(attribute.name(), conditions.get(0).operands().get(0));
         }
       }
       if (!item.containsKey(attribute.name())) {
         return null;
       }
+    }
+    for (KeyAttribute attribute : key.attributes()) {
+      checkType(attribute, requireNonNull(item.get(attribute.name())));
     }
     return item;
   }
@@ -62,11 +68,6 @@ public record WhereClause(
       }
     }
     return constrained == parts.size();
-  }
-
-  /** Returns whether the clause, or a part of its outermost AND, is a partition key condition. */
-  public boolean namesPartitionOutsideOr() {
-    return firstOperatorOn(key.hash(), conjuncts(root)) != null;
   }
 
   private @Nullable Operator firstOperatorOn(KeyAttribute attribute, List<Syntax> parts) {
@@ -128,13 +129,49 @@ public record WhereClause(
     return List.of(new RangeCondition(operator, bound));
   }
 
-  /** Returns a value after checking that it has a key attribute's type. */
-  public static AttributeValue checkType(KeyAttribute attribute, AttributeValue value) {
-    if (value.type() != attribute.type()) {
-      throw ServiceException.validation(
-          "Key attribute's data type should match its data type in table's schema: Key "
-              + attribute.name());
+  /** Returns the top-level attribute of each path in a condition, with duplicates. */
+  static Stream<String> attributesOf(Syntax condition) {
+    Stream.Builder<String> names = Stream.builder();
+    addAttributes(condition, names);
+    return names.build();
+  }
+
+  private static void addAttributes(Syntax node, Stream.Builder<String> names) {
+    if (node instanceof Syntax.Path path && path.steps().get(0) instanceof Syntax.Step.Name top) {
+      names.add(top.name());
     }
-    return value;
+    List<Syntax> children =
+        switch (node) {
+          case Syntax.And and -> and.parts();
+          case Syntax.Or or -> or.parts();
+          case Syntax.Not not -> List.of(not.part());
+          case Syntax.Call call -> call.arguments();
+          case Syntax.Comparison comparison -> List.of(comparison.left(), comparison.right());
+          case Syntax.Arithmetic sum -> List.of(sum.left(), sum.right());
+          case Syntax.Between range -> List.of(range.operand(), range.lower(), range.upper());
+          case Syntax.In in ->
+              Stream.concat(Stream.of(in.operand()), in.candidates().stream()).toList();
+          case Syntax.Path _, Syntax.Value _, Syntax.Update _, Syntax.Projected _ -> List.of();
+        };
+    children.forEach(child -> addAttributes(child, names));
+  }
+
+  /** Checks that a value has a key attribute's type. */
+  public static void checkType(KeyAttribute attribute, AttributeValue value) {
+    if (value.type() != attribute.type()) {
+      throw wrongType(attribute, value);
+    }
+  }
+
+  static ServiceException wrongType(KeyAttribute attribute, AttributeValue value) {
+    return ServiceException.validation(
+        switch (value.type()) {
+          case S, N, B ->
+              "Key attribute's data type should match its data type in table's schema: Key "
+                  + attribute.name();
+          default ->
+              "Key value must be of type S, N, or B. Key name: %s, Key type: %s"
+                  .formatted(attribute.name(), value.type());
+        });
   }
 }

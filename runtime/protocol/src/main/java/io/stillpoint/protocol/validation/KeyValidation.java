@@ -162,6 +162,14 @@ public final class KeyValidation {
     return length(value) <= MAX_HASH_KEY;
   }
 
+  /** Returns the error for a query whose filter, given in a parameter, names a key attribute. */
+  public static ServiceException keyInFilter(String parameter, String attribute) {
+    return ServiceException.validation(
+        parameter
+            + " can only contain non-primary key attributes: Primary key attribute: "
+            + attribute);
+  }
+
   /** Checks that a value is short enough for a partition key, or else for a sort key. */
   public static void checkLength(boolean hash, AttributeValue value) {
     if (hash && !fitsPartitionKey(value)) {

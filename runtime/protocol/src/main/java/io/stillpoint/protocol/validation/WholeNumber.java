@@ -7,12 +7,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts JSON numbers to {@code long} in bounded time, however large their exponent. */
 public final class WholeNumber {
-  /** Maximum characters of a number. A longer one fits a long only if it is padded with zeros. */
+  /** Maximum characters of a number, which bounds the time to parse it. */
   private static final int MAX_LENGTH = 64;
+
+  private static final BigDecimal MIN = BigDecimal.valueOf(Long.MIN_VALUE);
+  private static final BigDecimal MAX = BigDecimal.valueOf(Long.MAX_VALUE);
 
   private WholeNumber() {}
 
-  /** Returns the number rounded down, as DynamoDB does, or null if it does not fit a long. */
+  /**
+   * Returns the number rounded down and clamped to the range of a long, so that a Limit of {@code
+   * 1E+20} is no limit, as in DynamoDB. Returns null if the text or the exponent is too long.
+   */
   public static @Nullable Long of(Json.Num number) {
     if (number.text().length() > MAX_LENGTH) {
       return null;
@@ -27,13 +33,6 @@ public final class WholeNumber {
     if (value.signum() == 0 || magnitude < -MAX_LENGTH) {
       return value.signum() < 0 ? -1L : 0L;
     }
-    if (magnitude > 19) {
-      return null;
-    }
-    try {
-      return value.setScale(0, RoundingMode.FLOOR).longValueExact();
-    } catch (ArithmeticException e) {
-      return null;
-    }
+    return value.max(MIN).min(MAX).setScale(0, RoundingMode.FLOOR).longValueExact();
   }
 }

@@ -10,12 +10,10 @@ import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.ExecuteStatement;
 import io.stillpoint.protocol.partiql.BoundStatement;
-import io.stillpoint.protocol.partiql.Statement;
 import io.stillpoint.protocol.partiql.StatementCache;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -71,22 +69,12 @@ public record ExecuteStatementOperation(DataPlane engine, TableAccess access, St
       if (!statement.isSelect()) {
         return PointWrite.of(statement, table);
       }
-      rejectMultiAttributeIndex(table);
+      // The console and the shell have no other way to query such an index.
+      if (!caller.isInternal()) {
+        PagedSelect.rejectMultiAttributeIndex(statement, table);
+      }
       PointRead read = request.nextToken() == null ? PointRead.of(statement, table) : null;
       return read == null ? new PagedSelect(statement, table) : read;
-    }
-
-    /** Follows DynamoDB, except for the console and the shell, which have no other way to query. */
-    private void rejectMultiAttributeIndex(TableDefinition table) {
-      String name = ((Statement.Select) statement.syntax()).index();
-      if (name != null
-          && !caller.isInternal()
-          && table.index(name).filter(index -> index.key().isMultiAttribute()).isPresent()) {
-        throw ServiceException.validation(
-            "PartiQL cannot read the index "
-                + name
-                + ", which has a multi-attribute key. Use Query or Scan.");
-      }
     }
 
     private CompletionStage<Bytes> execute(StatementPlan plan, CallContext context) {

@@ -21,11 +21,18 @@ record NextToken(int query, @Nullable Map<String, AttributeValue> startKey) {
 
   private static final int DIGEST_BYTES = 32;
 
-  String encode(BoundStatement statement) {
+  /**
+   * Marks the position of a statement that 0.2.0 reads in another order: with ORDER BY on only the
+   * partition key, or with a filter that an index cannot answer. Each release then rejects the
+   * other's token as out of range, instead of skipping or repeating items.
+   */
+  private static final int REORDERED = 0x80;
+
+  String encode(BoundStatement statement, boolean reordered) {
+    byte[] position = {(byte) (reordered ? query ^ REORDERED : query)};
     Bytes key = CanonicalJson.encode(startKey == null ? Map.of() : startKey);
     return Base64.getEncoder()
-        .encodeToString(
-            statement.digest().concat(Bytes.wrap(new byte[] {(byte) query})).concat(key).array());
+        .encodeToString(statement.digest().concat(Bytes.wrap(position)).concat(key).array());
   }
 
   /**
@@ -33,7 +40,7 @@ record NextToken(int query, @Nullable Map<String, AttributeValue> startKey) {
    *
    * @throws ServiceException VALIDATION if it is malformed or belongs to another statement
    */
-  static NextToken decode(@Nullable String text, BoundStatement statement) {
+  static NextToken decode(@Nullable String text, BoundStatement statement, boolean reordered) {
     if (text == null) {
       return START;
     }
@@ -47,7 +54,8 @@ record NextToken(int query, @Nullable Map<String, AttributeValue> startKey) {
       if (!token.startsWith(statement.digest())) {
         throw ServiceException.validation("NextToken does not match request");
       }
-      return new NextToken(token.at(DIGEST_BYTES) & 0xFF, key.isEmpty() ? null : key);
+      int position = token.at(DIGEST_BYTES) & 0xFF;
+      return new NextToken(reordered ? position ^ REORDERED : position, key.isEmpty() ? null : key);
     } catch (IllegalArgumentException | ArithmeticException e) {
       throw invalid();
     }

@@ -23,6 +23,7 @@ import io.stillpoint.protocol.expression.ExpressionKind;
 import io.stillpoint.protocol.expression.KeyCondition;
 import io.stillpoint.protocol.expression.KeyConditions;
 import io.stillpoint.protocol.expression.RangeCondition;
+import io.stillpoint.protocol.validation.KeyValidation;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -73,8 +74,8 @@ public final class RangeReader {
           PageReader reader =
               new PageReader(
                   source, spec, storage, offloader, evaluator, limiter, context.deadline());
-          if (spec.requiresProjectedFilter()) {
-            requireProjectedFilter(source, spec.filter());
+          if (spec.requiresProjectedFilter() && source.isIndex() && spec.filter() != null) {
+            source.coverage().checkFilter(spec.filter().attributes().mentioned());
           }
           meter.admitPage(table, source.index(), condition.partition());
           return reader.read(range, context.memory()).thenApply(page -> charge(table, page, spec));
@@ -186,19 +187,6 @@ public final class RangeReader {
     return condition.toSortRange(source.isIndex() ? SortKeyLayout.INDEX : SortKeyLayout.TABLE);
   }
 
-  /** Rejects a filter on attributes that the index does not project. */
-  private static void requireProjectedFilter(ReadSource source, @Nullable Condition filter) {
-    List<String> missing =
-        filter == null ? List.of() : source.unprojected(filter.attributes().mentioned());
-    if (!missing.isEmpty()) {
-      throw ServiceException.invalidParameter(
-          "Secondary index "
-              + source.requireIndex().name()
-              + " does not project one or more filter attributes: "
-              + missing);
-    }
-  }
-
   /**
    * Rejects a query filter on key attributes, which DynamoDB allows only in the key condition or in
    * PartiQL.
@@ -209,10 +197,9 @@ public final class RangeReader {
     }
     for (KeyAttribute attribute : source.keyAttributes()) {
       if (filter.attributes().mentioned().contains(attribute.name())) {
-        throw ServiceException.validation(
-            (filter.kind() == ExpressionKind.QUERY_FILTER ? "QueryFilter" : "Filter Expression")
-                + " can only contain non-primary key attributes: Primary key attribute: "
-                + attribute.name());
+        throw KeyValidation.keyInFilter(
+            filter.kind() == ExpressionKind.QUERY_FILTER ? "QueryFilter" : "Filter Expression",
+            attribute.name());
       }
     }
   }

@@ -6,7 +6,6 @@ import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.format.entry.IndexEntry;
-import io.stillpoint.format.item.Strings;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.KeyAttribute;
@@ -15,7 +14,6 @@ import io.stillpoint.format.table.Projection;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.StoredItem;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -101,22 +99,9 @@ record ReadSource(TableHandle table, @Nullable IndexDefinition index) {
     return names;
   }
 
-  /**
-   * Returns those of the given attributes that this source does not store, in order, as errors
-   * quote them.
-   */
-  List<String> unprojected(Iterable<String> attributes) {
-    List<String> missing = new ArrayList<>();
-    if (index != null && index.projection().type() != Projection.Type.ALL) {
-      Set<String> projected = keyNames();
-      projected.addAll(index.projection().nonKeyAttributes());
-      for (String attribute : attributes) {
-        if (!projected.contains(attribute)) {
-          missing.add(Strings.abbreviate(attribute));
-        }
-      }
-    }
-    return missing;
+  /** Returns which attributes a source that is known to be an index stores. */
+  IndexCoverage coverage() {
+    return new IndexCoverage(table.definition(), requireIndex());
   }
 
   /** Returns the attributes stored in an entry of this table or index, without parsing them. */

@@ -6,7 +6,6 @@ import io.stillpoint.protocol.expression.Condition;
 import io.stillpoint.protocol.expression.Projection;
 import io.stillpoint.protocol.expression.Weighted;
 import io.stillpoint.protocol.model.Select;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,16 +51,8 @@ record ResultSelection(
       IndexKeys.requireScalarKeys(source.table().definition(), filter.attributes());
     }
     boolean fetches = needsWholeItem;
-    if (projection != null) {
-      List<String> missing = source.unprojected(projection.attributes().all());
-      if (!missing.isEmpty() && source.isGlobal()) {
-        throw ServiceException.invalidParameter(
-            "Global secondary index "
-                + source.requireIndex().name()
-                + " does not project "
-                + missing);
-      }
-      fetches |= !missing.isEmpty();
+    if (projection != null && source.isIndex()) {
+      fetches |= source.coverage().checkProjection(projection.attributes().all());
     }
     return new ResultSelection(filter, projection, select == Select.COUNT, fetches);
   }

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -152,26 +151,6 @@ class QueryAndScanTest {
     assertEquals(
         "{'Items':[{'y':{'S':'y1'}}],'Count':1,'ScannedCount':1}",
         server.ok("Scan", scan.formatted("y = :y", ",'ProjectionExpression':'y'")));
-  }
-
-  @Test
-  @Tag("DDB-7")
-  void selectRejectsUnprojectedAttributeOnlyBesidePartitionKey() {
-    put("a", 1, ",'g':{'S':'y'},'gr':{'N':'1'},'np':{'S':'x'}");
-    put("b", 2, ",'g':{'S':'z'},'gr':{'N':'2'},'np':{'S':'x'}");
-    UnaryOperator<String> select =
-        where ->
-            "{'Statement':'SELECT h FROM tab.byG WHERE " + where.replace("'", "\\u0027") + "'}";
-    for (String where :
-        List.of(
-            "(g = 'y' AND np = 'x') OR g = 'z'",
-            "(g = 'y' OR g = 'z') AND (np = 'x' OR gr = 2)",
-            "np = 'x' OR gr = 2")) {
-      assertEquals(
-          "{'Items':[{'h':{'S':'b'}}]}", server.ok("ExecuteStatement", select.apply(where)));
-    }
-    String error = server.fails("ExecuteStatement", select.apply("g = 'y' AND np = 'x'"));
-    assertTrue(error.endsWith("does not project one or more filter attributes: [np]"), error);
   }
 
   @Test

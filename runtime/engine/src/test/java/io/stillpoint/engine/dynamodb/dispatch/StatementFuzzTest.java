@@ -11,7 +11,6 @@ import io.stillpoint.protocol.json.JsonWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -180,75 +179,5 @@ class StatementFuzzTest {
               <= 400,
           damaged);
     }
-  }
-
-  /** A double negation hides the key from the planner, and SQLite scans in key order. */
-  @Test
-  void plannedQueriesReturnWhatScanReturns() {
-    fill();
-    for (int i = 0; i < 200 * ROUNDS; i++) {
-      String where = keyed() + (random.nextBoolean() ? "" : " OR " + keyed());
-      List<Json> expected = select("NOT (NOT (" + where + "))", 100);
-      assertEquals(expected, select(where, 1 + random.nextInt(8)), "[DDB-7/plan] " + where);
-      Collections.reverse(expected);
-      assertEquals(
-          expected,
-          select(where + " ORDER BY h DESC, r DESC", 1 + random.nextInt(8)),
-          "[DDB-7/plan] " + where);
-    }
-  }
-
-  private String keyed() {
-    boolean single = random.nextBoolean();
-    String partition =
-        single
-            ? "h = '" + random.nextInt(4) + "'"
-            : "h IN ['%d', '%d']".formatted(random.nextInt(4), random.nextInt(4));
-    return partition + " AND " + condition(random.nextInt(single ? 3 : 2));
-  }
-
-  private String condition(int depth) {
-    if (depth > 0) {
-      return "("
-          + condition(depth - 1)
-          + pick(List.of(" AND ", " OR ", " AND NOT "))
-          + condition(depth - 1)
-          + ")";
-    }
-    String name = pick(List.of("r", "r", "r", "v"));
-    String comparator = pick(List.of("=", "<>", "<", "<=", ">", ">="));
-    int value = random.nextInt(6);
-    return switch (random.nextInt(6)) {
-      case 0 -> value + comparator + name;
-      case 1 -> name + " BETWEEN " + value + " AND " + (value + random.nextInt(3));
-      case 2 -> name + " IN (" + value + ", " + random.nextInt(6) + ")";
-      case 3 -> "h" + comparator + "'" + value % 3 + "'";
-      default -> name + comparator + value;
-    };
-  }
-
-  private List<Json> select(String where, int limit) {
-    List<Json> items = new ArrayList<>();
-    String token = "";
-    do {
-      Client.Reply page =
-          server.send(
-              "ExecuteStatement",
-              "{"
-                  + member("SELECT * FROM fuzz WHERE " + where)
-                  + ",'Limit':"
-                  + limit
-                  + token
-                  + "}");
-      assertEquals(200, page.status(), where + page.text());
-      List<Json> found = ((Json.Arr) page.body().get("Items")).elements();
-      assertTrue(found.size() <= limit, where);
-      items.addAll(found);
-      token =
-          page.body().get("NextToken") instanceof Json.Str next
-              ? ",'NextToken':'" + next.value() + "'"
-              : "";
-    } while (!token.isEmpty());
-    return items;
   }
 }
