@@ -3,6 +3,7 @@ package io.stillpoint.engine.dynamodb;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.item.read.CollectionSizes;
 import io.stillpoint.engine.item.write.WriteResult;
@@ -30,39 +31,40 @@ public final class CollectionMetrics {
 
   private final CollectionSizes sizes;
 
-  /** One write for each collection, by table and partition key. */
-  private final Map<TableRef, Map<Bytes, WriteResult>> tables = new LinkedHashMap<>();
+  /** The collections, by table and partition key. */
+  private final Map<TableRef, Map<Bytes, CollectionSizes.Key>> tables = new LinkedHashMap<>();
 
-  private final IdentityHashMap<WriteResult, OptionalLong> estimates = new IdentityHashMap<>();
+  private final IdentityHashMap<CollectionSizes.Key, OptionalLong> estimates =
+      new IdentityHashMap<>();
 
   public CollectionMetrics(CollectionSizes sizes) {
     this.sizes = sizes;
   }
 
-  /** Adds the collection of a written item. Only tables with a local index report collections. */
+  /** Adds the collection of a written item. */
   public void add(TableRef table, WriteResult write) {
-    List<IndexDefinition> indexes = write.table().definition().indexes();
-    if (indexes.stream().anyMatch(index -> index.kind() == IndexDefinition.Kind.LOCAL)) {
+    add(table, write.table().definition(), write.key());
+  }
+
+  /** Adds the collection of the item with a key. Only tables with a local index report one. */
+  public void add(TableRef table, TableDefinition definition, EntryKey item) {
+    if (definition.indexes().stream()
+        .anyMatch(index -> index.kind() == IndexDefinition.Kind.LOCAL)) {
       tables
           .computeIfAbsent(table, key -> new LinkedHashMap<>())
-          .put(write.key().partition(), write);
+          .put(item.partition(), new CollectionSizes.Key(definition, item.partition()));
     }
   }
 
   /** Estimates the sizes of the added collections, which must precede writing them. Never fails. */
   public CompletionStage<?> measure(CallContext context) {
-    List<WriteResult> writes = new ArrayList<>();
-    tables.values().forEach(collections -> writes.addAll(collections.values()));
-    List<CollectionSizes.Key> keys =
-        writes.stream()
-            .map(write ->
-                new CollectionSizes.Key(write.table().definition(), write.key().partition()))
-            .toList();
+    List<CollectionSizes.Key> keys = new ArrayList<>();
+    tables.values().forEach(collections -> keys.addAll(collections.values()));
     return sizes
         .estimate(keys, context)
         .thenAccept(bytes -> {
-          for (int i = 0; i < writes.size(); i++) {
-            estimates.put(writes.get(i), bytes.get(i));
+          for (int i = 0; i < keys.size(); i++) {
+            estimates.put(keys.get(i), bytes.get(i));
           }
         });
   }
@@ -73,28 +75,27 @@ public final class CollectionMetrics {
 
   /** Writes the member for a single-item write, if its table reports collections. */
   public void writeSingle(JsonWriter out) {
-    tables.values().forEach(writes -> write(out.name("ItemCollectionMetrics"), writes));
+    tables.values().forEach(collections -> write(out.name("ItemCollectionMetrics"), collections));
   }
 
   /** Writes the member for a batch or transaction: an array of collections for each table. */
   public void writeByTable(JsonWriter out) {
     out.name("ItemCollectionMetrics").object();
-    tables.forEach((table, writes) -> {
-      write(out.name(table.requested()).array(), writes);
+    tables.forEach((table, collections) -> {
+      write(out.name(table.requested()).array(), collections);
       out.endArray();
     });
     out.endObject();
   }
 
-  private void write(JsonWriter out, Map<Bytes, WriteResult> writes) {
-    for (WriteResult write : writes.values()) {
-      TableDefinition table = write.table().definition();
-      KeyAttribute hash = table.key().hash();
-      Bytes partition = write.key().partition();
+  private void write(JsonWriter out, Map<Bytes, CollectionSizes.Key> collections) {
+    for (CollectionSizes.Key collection : collections.values()) {
+      KeyAttribute hash = collection.table().key().hash();
+      Bytes partition = collection.partition();
       out.object().name("ItemCollectionKey").object();
       out.name(hash.name()).value(KeyCodec.decode(hash.type(), partition)).endObject();
       // The API Reference makes the estimate optional.
-      OptionalLong bytes = requireNonNull(estimates.get(write));
+      OptionalLong bytes = requireNonNull(estimates.get(collection));
       if (bytes.isPresent()) {
         long low = bytes.getAsLong() / GIGABYTE;
         out.name("SizeEstimateRangeGB").array();

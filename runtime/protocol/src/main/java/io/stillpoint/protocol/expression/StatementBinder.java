@@ -48,6 +48,13 @@ public record StatementBinder(Map<String, AttributeValue> values) {
         binding);
   }
 
+  /** Binds a select list like a ProjectionExpression. */
+  public Projection paths(List<Syntax.Path> selected) {
+    Binding binding = newBinding();
+    return new Projection(
+        PathTree.of(selected.stream().map(binding::path).toList(), binding), binding);
+  }
+
   private static String columnName(DocumentPath path) {
     StringBuilder name = new StringBuilder();
     for (DocumentPath.Element element : path.elements()) {

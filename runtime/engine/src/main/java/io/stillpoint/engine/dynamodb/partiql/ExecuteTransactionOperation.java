@@ -12,6 +12,7 @@ import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.authorization.AccessDeniedException;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
+import io.stillpoint.engine.item.read.KeyLookup;
 import io.stillpoint.engine.item.read.ReadItem;
 import io.stillpoint.engine.item.write.Transaction;
 import io.stillpoint.engine.request.ApiOperation;
@@ -21,6 +22,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.TransactionCanceledException;
 import io.stillpoint.protocol.error.TransactionCanceledException.Reason;
+import io.stillpoint.protocol.expression.Projection;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.ExecuteTransaction;
@@ -106,15 +108,23 @@ public record ExecuteTransactionOperation(
 
   private CompletionStage<Bytes> read(
       ExecuteTransaction request, List<BoundStatement> statements, CallContext context) {
-    return plan(
-            statements,
-            (statement, table) -> PointRead.require(statement, table, "ExecuteTransaction"),
-            context)
+    return plan(statements, ExecuteTransactionOperation::planRead, context)
         .thenCompose(reads ->
             engine
                 .reader()
                 .getTransaction(reads.stream().map(PointRead::lookup).toList(), context)
                 .thenApply(items -> response(request, reads, items)));
+  }
+
+  /** Unlike other reads, one in a transaction returns {@code a.b} inside the map {@code a}. */
+  private static PointRead planRead(BoundStatement statement, TableDefinition table) {
+    PointRead read = PointRead.require(statement, table, "ExecuteTransaction");
+    KeyLookup lookup = read.lookup();
+    if (lookup.projection() == null || lookup.projection().attributes().nested().isEmpty()) {
+      return read;
+    }
+    Projection nested = statement.binder().paths(((Statement.Select) statement.syntax()).columns());
+    return new PointRead(new KeyLookup(lookup.table(), lookup.keys(), nested, lookup.consistent()));
   }
 
   private static Bytes response(
@@ -145,16 +155,10 @@ public record ExecuteTransactionOperation(
       CallContext context) {
     List<Transaction.Step> steps =
         writes.stream().map(write -> new Transaction.Step(write.table(), write.action())).toList();
-    String token = request.clientRequestToken();
-    Bytes digest =
-        token == null
-            ? null
-            : statements.stream()
-                .map(BoundStatement::digest)
-                .reduce(Bytes.EMPTY, Bytes::concat)
-                .sha256();
     CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
-    Transaction transaction = new Transaction(steps, token, digest, capacity.isRequested());
+    Transaction transaction =
+        new Transaction(
+            steps, StatementDigest.tokenOf(request, statements), capacity.isRequested());
     return engine
         .transactions()
         .write(transaction, context)

@@ -49,10 +49,8 @@ public record TransactWriteItemsOperation(DataPlane engine) implements Operation
       }
     }
     Transaction.checkPayload(payload);
-    String token = request.clientRequestToken();
-    Bytes digest = token == null ? null : RequestDigest.of(request);
     boolean wantsOld = request.returnConsumedCapacity() != ReturnConsumedCapacity.NONE;
-    Transaction transaction = new Transaction(steps, token, digest, wantsOld);
+    Transaction transaction = new Transaction(steps, RequestDigest.tokenOf(request), wantsOld);
     ItemAccesses accesses =
         ItemAccesses.of(request.returnConsumedCapacity())
             .enclosedBy(ApiOperation.TRANSACT_WRITE_ITEMS);
@@ -96,13 +94,12 @@ public record TransactWriteItemsOperation(DataPlane engine) implements Operation
     CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
     capacity.addTransaction(transaction, result);
     CollectionMetrics metrics = new CollectionMetrics(engine.collections());
-    boolean wantsMetrics =
-        request.returnItemCollectionMetrics() == ReturnItemCollectionMetrics.SIZE;
-    if (wantsMetrics && result instanceof Transaction.Applied applied) {
-      for (int i = 0; i < applied.items().size(); i++) {
+    if (request.returnItemCollectionMetrics() == ReturnItemCollectionMetrics.SIZE) {
+      List<Transaction.Target> targets = result.targets();
+      for (int i = 0; i < targets.size(); i++) {
         Transaction.Step step = transaction.steps().get(i);
         if (step.isWrite()) {
-          metrics.add(step.table(), applied.items().get(i));
+          metrics.add(step.table(), targets.get(i).table().definition(), targets.get(i).key());
         }
       }
     }

@@ -40,7 +40,7 @@ final class IdempotencyGuard {
   }
 
   private final EntryKey key;
-  private final Bytes digest;
+  private final RequestToken token;
   private final Instant now;
   private final List<TableHandle> tables;
   private final Map<TableId, Expectation> expectations = new LinkedHashMap<>();
@@ -51,10 +51,9 @@ final class IdempotencyGuard {
   private @Nullable Entry found;
 
   /** Creates a guard for a transaction that modifies {@code tables}. */
-  IdempotencyGuard(
-      String account, String token, Bytes digest, List<TableHandle> tables, Instant now) {
-    this.key = TokenEntry.key(account, token);
-    this.digest = digest;
+  IdempotencyGuard(String account, RequestToken token, List<TableHandle> tables, Instant now) {
+    this.key = TokenEntry.key(account, token.id());
+    this.token = token;
     this.now = now;
     this.tables = tables;
     tables.forEach(table -> expectations.put(table.id(), Expectation.absent()));
@@ -101,13 +100,15 @@ final class IdempotencyGuard {
   }
 
   /** Returns the result of a request that has been found to be applied already. */
-  Transaction.Result replay() {
-    return new Transaction.Replayed(TokenEntry.decode(requireNonNull(found)).itemSizes());
+  Transaction.Result replay(List<ItemWrite> writes) {
+    return new Transaction.Replayed(
+        writes.stream().map(write -> new Transaction.Target(write.table(), write.key())).toList(),
+        TokenEntry.decode(requireNonNull(found)).itemSizes());
   }
 
   /** Adds a conditional put of the token to each modified table. */
   void addTo(WritePlan plan) {
-    Bytes entry = TokenEntry.of(digest, now, plan.items()).encode();
+    Bytes entry = TokenEntry.of(token, now, plan.items()).encode();
     for (TableHandle table : tables) {
       Expectation expected = requireNonNull(expectations.get(table.id()));
       plan.add(Change.put(table.id(), Spaces.TOKENS, key, expected, entry), table, key);
@@ -122,15 +123,15 @@ final class IdempotencyGuard {
     if (current != null) {
       TokenEntry stored = TokenEntry.decode(current);
       if (!stored.isExpired(now)) {
-        if (stored.digest().equals(digest)) {
+        if (stored.isRepeatedBy(token)) {
           foundAt = new ReadKey(table, Spaces.TOKENS, key);
           found = current;
           throw new AlreadyAppliedException();
         }
         throw new ServiceException(
             ErrorType.IDEMPOTENT_PARAMETER_MISMATCH,
-            "The client request token was used within the last 10 minutes for a request "
-                + "with different parameters; use a new token");
+            "Specified idempotent token was used with different request parameters within the"
+                + " idempotency window");
       }
     }
     expectations.put(table, Expectation.unchanged(current));

@@ -82,7 +82,7 @@ public final class TransactionWriter {
                 if (failure instanceof IdempotencyGuard.AlreadyAppliedException) {
                   IdempotencyGuard used = requireNonNull(token);
                   return used.requireDurable(storage, context.deadline())
-                      .thenApply(durable -> used.replay());
+                      .thenApply(durable -> used.replay(writes));
                 }
                 throw translate(failure, writes.size());
               });
@@ -118,12 +118,7 @@ public final class TransactionWriter {
     Instant now = Instant.ofEpochMilli(clock.millis());
     return modified.isEmpty()
         ? null
-        : new IdempotencyGuard(
-            account,
-            transaction.token(),
-            requireNonNull(transaction.digest()),
-            List.copyOf(modified.values()),
-            now);
+        : new IdempotencyGuard(account, transaction.token(), List.copyOf(modified.values()), now);
   }
 
   private static List<ItemWrite> validate(

@@ -278,6 +278,19 @@ class BatchAndTransactionTest {
   }
 
   @Test
+  void selectInTransactionKeepsTheMapsAroundANestedAttribute() {
+    server.ok(
+        "PutItem",
+        "{'TableName':'tab','Item':{'h':{'S':'a'},'addr':{'M':{'city':{'S':'Oslo'},'zip':{'N':'1'}}}}}");
+    assertEquals(
+        "{'Responses':[{'Item':{'addr':{'M':{'city':{'S':'Oslo'}}}}}]}",
+        server.ok(
+            "ExecuteTransaction",
+            "{'TransactStatements':[{'Statement':'SELECT addr.city FROM tab WHERE h = ?',"
+                + "'Parameters':[{'S':'a'}]}]}"));
+  }
+
+  @Test
   void sweepsExpiredTokens() {
     String put =
         "{'ClientRequestToken':'%s','TransactItems':[{'Put':{'TableName':'tab',"
