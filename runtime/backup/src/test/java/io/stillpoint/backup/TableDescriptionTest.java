@@ -253,11 +253,13 @@ class TableDescriptionTest extends BackupFixture {
         step -> {
           if (step == BackupStep.VERIFIED) {
             repeated.add(server.client.fails("RestoreTableFromBackup", request));
+            repeated.add(server.client.send("DeleteBackup", request).message());
           }
         };
     assertContains("'RestoreInProgress':true", server.client.ok("RestoreTableFromBackup", request));
     server.awaitIdle();
     assertContains("TableInUseException", repeated.get(0));
+    assertContains("Backup is being used to restore table: arn:", repeated.get(1));
     assertContains(
         "TableAlreadyExistsException", server.client.fails("RestoreTableFromBackup", request));
   }

@@ -29,6 +29,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -189,9 +190,16 @@ public final class JobSubmitter {
               + ". It will automatically expire on "
               + expiry);
     }
-    if (isInUse(backup)) {
+    BackupJob user = findUser(backup).orElse(null);
+    if (user != null) {
+      String activity =
+          switch (user) {
+            case BackupJob.Restore _ -> "used to restore table";
+            case BackupJob.Delete _ -> "deleted";
+            default -> "created";
+          };
       throw new ServiceException(
-          ErrorType.BACKUP_IN_USE, "Backup is being created or restored: " + backup.arn());
+          ErrorType.BACKUP_IN_USE, "Backup is being " + activity + ": " + backup.arn());
     }
     var job = new BackupJob.Delete(newHeader(backup.table()), backup.folder());
     checkStore(job);
@@ -240,10 +248,15 @@ public final class JobSubmitter {
   }
 
   public boolean isInUse(BackupInfo backup) {
+    return findUser(backup).isPresent();
+  }
+
+  private Optional<BackupJob> findUser(BackupInfo backup) {
     // A client sees its restored table ACTIVE just before the job is recorded as complete.
     return context.jobs().active(job -> job.usesBackup(backup.folder())).stream()
-        .anyMatch(job ->
+        .filter(job ->
             job.kind() != Kind.RESTORE
-                || context.locate(job.table()).filter(LocatedTable::serves).isEmpty());
+                || context.locate(job.table()).filter(LocatedTable::serves).isEmpty())
+        .findFirst();
   }
 }

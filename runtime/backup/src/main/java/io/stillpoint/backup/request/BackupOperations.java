@@ -193,11 +193,12 @@ public final class BackupOperations {
     RestoreTableToPointInTime request = RestoreTableToPointInTime.from(json);
     return Call.control(
         restoring(Access.table("RestoreTableToPointInTime", request.source()), request.target()),
-        context -> describeRestored(restore(request, null, null, null, context)));
+        context ->
+            describeRestored(restore(request, continuous.forClient(request, context), null, null)));
   }
 
   /**
-   * Starts a point-in-time restore.
+   * Starts an operator's point-in-time restore.
    *
    * @param archive the ID of the archive that an operator has chosen, or null
    * @param instance null for the configured placement
@@ -213,6 +214,14 @@ public final class BackupOperations {
         from == null
             ? continuous.forRestore(request, archive, context)
             : continuous.forRestore(request, archive, context.account(), from);
+    return restore(request, window, instance, from);
+  }
+
+  private BackupJob restore(
+      RestoreTableToPointInTime request,
+      RecoveryWindow window,
+      @Nullable String instance,
+      @Nullable SourceStore from) {
     Instant time = Objects.requireNonNullElse(request.time(), window.latest());
     TablePlan plan = planRestore(window, request.target(), time);
     return startRestore(
@@ -320,17 +329,16 @@ public final class BackupOperations {
     if (other == null || other.status() != TableStatus.CREATING) {
       return new ServiceException(ErrorType.TABLE_ALREADY_EXISTS, Throwables.message(failure));
     }
-    String activity =
+    return new ServiceException(
+        ErrorType.TABLE_IN_USE,
         other
             .definition()
             .setting(RestoreSummary.SETTING)
-            .map(origin ->
-                origin.backupArn().isEmpty()
-                    ? "restored from table: " + origin.tableArn()
-                    : "restored from backup: " + origin.backupArn())
-            .orElse("created");
-    return new ServiceException(
-        ErrorType.TABLE_IN_USE, "Table: " + target.name() + " is already being " + activity);
+            .map(RestoreSummary::backupArn)
+            .filter(arn -> !arn.isEmpty())
+            .map(
+                arn -> "Table: " + target.name() + " is already being restored from backup: " + arn)
+            .orElse("Table is in the process of being created: " + target.name()));
   }
 
   /** Defines the table that an import creates. */

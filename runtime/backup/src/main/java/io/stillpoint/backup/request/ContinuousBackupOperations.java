@@ -1,5 +1,7 @@
 package io.stillpoint.backup.request;
 
+import static io.stillpoint.backup.request.RestoreTimes.notRestorable;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
@@ -35,15 +37,19 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Implements UpdateContinuousBackups and DescribeContinuousBackups, and selects the archive for a
  * restore or export. Thread-safe.
  */
 final class ContinuousBackupOperations {
+  private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackupOperations.class);
+
   /** How long enabling waits for the first base, so that a small table is restorable at once. */
   private static final Duration FIRST_WINDOW_WAIT = Duration.ofSeconds(2);
 
@@ -140,17 +146,38 @@ final class ContinuousBackupOperations {
     return out.endObject().endObject().endObject().toBytes();
   }
 
-  private Optional<RecoveryWindow> awaitWindow(TableDefinition table, Deadline until) {
+  private Optional<ReportedWindow> awaitWindow(TableDefinition table, Deadline until) {
     try {
-      while (true) {
-        Optional<RecoveryWindow> window = latest(table);
-        if (window.isPresent() || until.hasPassed() || !Wait.pause(POLL_INTERVAL)) {
-          return window;
-        }
+      Optional<RecoveryWindow> window = latest(table);
+      while (window.isEmpty() && !until.hasPassed() && Wait.pause(POLL_INTERVAL)) {
+        window = latest(table);
       }
+      if (window.isPresent() && !until.hasPassed() && ReportedWindow.of(window.get()).isEmpty()) {
+        archiveUntil(table, ReportedWindow.firstSecond(window.get()));
+        window = latest(table);
+      }
+      return window.flatMap(ReportedWindow::of);
     } catch (BackupException e) {
       // Nothing is restorable while the store fails. The health check reports the cause.
       return Optional.empty();
+    }
+  }
+
+  /** Tries to extend a new archive to a time within the next second, ahead of its schedule. */
+  private void archiveUntil(TableDefinition table, Instant time) {
+    Duration remaining = Duration.between(service.now(), time);
+    if (remaining.compareTo(Duration.ofSeconds(1)) > 0
+        || (remaining.isPositive() && !Wait.pause(remaining.plusMillis(1)))) {
+      return;
+    }
+    try {
+      callStore(() -> {
+        service.continuous().archiveNow(table);
+        return true;
+      });
+    } catch (RuntimeException e) {
+      // Recovery is enabled all the same. The scheduled pass tries again, and reports a failure.
+      LOG.debug("Cannot extend the new archive of table '{}': {}", table.name(), e.toString());
     }
   }
 
@@ -202,20 +229,38 @@ final class ContinuousBackupOperations {
             && !own.isEmpty()
             && own.stream().allMatch(window -> window.latest().isBefore(time))
             && time.isBefore(service.now().plus(CLIENT_CLOCK_SKEW));
-    if (covering.isEmpty() && !upcoming) {
+    if (upcoming) {
+      return covering;
+    }
+    RestoreTimes.checkExport(own, table, time);
+    if (covering.isEmpty()) {
       throw notRestorable(own, table.name(), time, ErrorType.INVALID_EXPORT_TIME);
     }
     return covering;
   }
 
+  /** Like {@link #forRestore}, within the window that the API reports, and with its errors. */
+  RecoveryWindow forClient(RestoreTableToPointInTime request, CallContext context) {
+    return forRestore(
+        request, null, context, windows -> RestoreTimes.checkRestore(windows, request));
+  }
+
   /**
-   * Returns the window for a restore. Earlier tables with the source's name count, and the source
-   * need not exist or be available.
+   * Returns the window for an operator's restore. Earlier tables with the source's name count, and
+   * the source need not exist or be available.
    *
    * @param archive the ID of the archive that an operator has chosen, or null
    */
   RecoveryWindow forRestore(
       RestoreTableToPointInTime request, @Nullable String archive, CallContext context) {
+    return forRestore(request, archive, context, windows -> {});
+  }
+
+  private RecoveryWindow forRestore(
+      RestoreTableToPointInTime request,
+      @Nullable String archive,
+      CallContext context,
+      Consumer<List<RecoveryWindow>> checkTime) {
     TableRef source = request.source();
     String account = context.account();
     if (!source.belongsTo(account)) {
@@ -233,6 +278,8 @@ final class ContinuousBackupOperations {
                 archives,
                 service.findRegistered(account, name, context.deadline()).orElse(null),
                 time);
+    // After the selection, whose errors name a damaged archive or a wrong clock.
+    checkTime.accept(archives.windows());
     RecoveryWindow window =
         selected.orElseThrow(
             () -> notRestorable(archives.windows(), name, time, ErrorType.INVALID_RESTORE_TIME));
@@ -282,40 +329,6 @@ final class ContinuousBackupOperations {
       }
       return Optional.empty();
     }
-  }
-
-  private static ServiceException notRestorable(
-      List<RecoveryWindow> windows, String table, @Nullable Instant time, ErrorType invalidTime) {
-    if (windows.isEmpty()) {
-      return new ServiceException(
-          ErrorType.POINT_IN_TIME_RECOVERY_UNAVAILABLE,
-          "Point in time recovery is not enabled for table '"
-              + table
-              + "', or its first base copy is not complete");
-    }
-    if (time == null) {
-      return new ServiceException(
-          ErrorType.POINT_IN_TIME_RECOVERY_UNAVAILABLE,
-          "Table '"
-              + table
-              + "' has no restorable time. To restore an earlier table with that name, or an earlier"
-              + " history, choose a RestoreDateTime: "
-              + ranges(windows));
-    }
-    return new ServiceException(
-        invalidTime,
-        "Table '"
-            + table
-            + "' cannot be read as of "
-            + time
-            + ". Restorable times: "
-            + ranges(windows));
-  }
-
-  private static String ranges(List<RecoveryWindow> windows) {
-    return windows.stream()
-        .map(window -> window.earliest() + " to " + window.latest())
-        .collect(Collectors.joining(", "));
   }
 
   private TableDefinition find(TableRef ref, CallContext context) {

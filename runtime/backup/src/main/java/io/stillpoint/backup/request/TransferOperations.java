@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -77,9 +78,9 @@ final class TransferOperations {
         "ImportTable",
         this::importTable,
         "DescribeExport",
-        describing(Kind.EXPORT, "Export", ErrorType.EXPORT_NOT_FOUND),
+        describing(Kind.EXPORT, "Export", TransferOperations::exportNotFound),
         "DescribeImport",
-        describing(Kind.IMPORT, "Import", ErrorType.IMPORT_NOT_FOUND),
+        describing(Kind.IMPORT, "Import", TransferOperations::importNotFound),
         "ListExports",
         listing(Kind.EXPORT, "ListExports", "MaxResults", "ExportSummaries"),
         "ListImports",
@@ -175,7 +176,9 @@ final class TransferOperations {
               .orElseGet(() -> service.jobs().asSubmitted(start.get()));
       if (!(started.job() instanceof BackupJob.Transfer first && token.equals(first.token()))) {
         throw new ServiceException(
-            conflict, "The ClientToken was already used with different parameters");
+            conflict,
+            (job.kind() == Kind.EXPORT ? "Export" : "Import")
+                + " conflict: Duplicate request detected with conflicting parameters");
       }
       return started;
     } finally {
@@ -201,17 +204,26 @@ final class TransferOperations {
                 && entry.job().arn().equals(arn.text()));
   }
 
-  private Operation describing(Kind kind, String noun, ErrorType notFound) {
+  private Operation describing(
+      Kind kind, String noun, Function<String, ServiceException> notFound) {
     return (caller, json) -> {
       ResourceArn arn = ResourceArn.from(json, noun);
       return Call.control(
           Access.resource("Describe" + noun, arn),
           context ->
-              describe(
-                  find(caller, arn, kind)
-                      .orElseThrow(() ->
-                          new ServiceException(notFound, noun + " not found: " + arn.text()))));
+              describe(find(caller, arn, kind).orElseThrow(() -> notFound.apply(arn.text()))));
     };
+  }
+
+  /** DynamoDB's message repeats itself. */
+  private static ServiceException exportNotFound(String arn) {
+    return new ServiceException(
+        ErrorType.EXPORT_NOT_FOUND, "Export not found: Export not found: " + arn);
+  }
+
+  private static ServiceException importNotFound(String arn) {
+    return new ServiceException(
+        ErrorType.IMPORT_NOT_FOUND, "Import not found: Import with arn: " + arn + " doesn't exist");
   }
 
   private Operation listing(Kind kind, String action, String limitMember, String resultMember) {

@@ -26,7 +26,7 @@ public record ExportTable(
           BackupShapes.BUCKET_OWNER,
           BackupShapes.text("S3Prefix"),
           BackupShapes.TOKEN,
-          string("ExportFormat", oneOf("DYNAMODB_JSON", "ION")),
+          string("ExportFormat", oneOf("ION", "DYNAMODB_JSON")),
           string("ExportType", oneOf("FULL_EXPORT", "INCREMENTAL_EXPORT")),
           string("S3SseAlgorithm", oneOf("AES256", "KMS")));
 

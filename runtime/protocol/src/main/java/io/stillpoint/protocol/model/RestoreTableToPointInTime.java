@@ -36,7 +36,14 @@ public record RestoreTableToPointInTime(
     if (byArn && !TableNames.isArn(input.requiredText("SourceTableArn"))) {
       throw ServiceException.validation("sourceTableArn is not a valid ARN");
     }
-    if (input.bool("UseLatestRestorableTime", false) == (time != null)) {
+    boolean latest = input.bool("UseLatestRestorableTime", false);
+    if (latest && time != null) {
+      throw ServiceException.validation(
+          "Invalid Request: Both RestoreDateTime and UseLatestRestorableTime cannot be set for"
+              + " point-in-time restore request. Please specify either RestoreDateTime time or"
+              + " UseLatestRestorableTime");
+    }
+    if (!latest && time == null) {
       throw ServiceException.validation(
           "Invalid Request: Either one of RestoreDateTime or UseLatestRestorableTime must be specified, but not both");
     }
