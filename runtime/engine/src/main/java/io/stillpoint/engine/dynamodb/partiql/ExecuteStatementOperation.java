@@ -71,7 +71,7 @@ public record ExecuteStatementOperation(DataPlane engine, TableAccess access, St
       }
       // The console and the shell have no other way to query such an index.
       if (!caller.isInternal()) {
-        PagedSelect.rejectMultiAttributeIndex(statement, table);
+        IndexQualifier.rejectMultiAttribute(statement, table);
       }
       PointRead read = request.nextToken() == null ? PointRead.of(statement, table) : null;
       return read == null ? new PagedSelect(statement, table) : read;

@@ -14,10 +14,8 @@ import io.stillpoint.engine.item.read.PageSpec;
 import io.stillpoint.engine.item.read.RangeReader;
 import io.stillpoint.engine.policy.RequestContext;
 import io.stillpoint.format.item.AttributeValue;
-import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.ThrottledException;
 import io.stillpoint.protocol.expression.Condition;
 import io.stillpoint.protocol.expression.Projection;
@@ -65,7 +63,10 @@ final class PagedSelect implements StatementPlan {
     this.statement = statement;
     select = (Statement.Select) statement.syntax();
     projection = statement.projection();
-    index = select.index() == null ? null : new IndexCoverage(table, indexIn(table));
+    index =
+        select.index() == null
+            ? null
+            : new IndexCoverage(table, IndexQualifier.resolve(statement, table));
     key = index == null ? table.key() : index.index().key();
     where = select.where() == null ? null : statement.binder().condition(select.where());
     plan = new QueryPlanner(statement.where(key), select.orderBy()).plan();
@@ -81,36 +82,6 @@ final class PagedSelect implements StatementPlan {
       readable = ranges.size();
       ranges.addAll(covered.get(false));
     }
-  }
-
-  static void rejectMultiAttributeIndex(BoundStatement statement, TableDefinition table) {
-    if (statement.syntax() instanceof Statement.Select select
-        && select.index() != null
-        && table
-            .index(select.index())
-            .filter(index -> index.key().isMultiAttribute())
-            .isPresent()) {
-      throw ServiceException.validation(
-          "PartiQL statements cannot be executed on tables with multi-attribute HASH keys or"
-              + " multi-attribute RANGE keys.");
-    }
-  }
-
-  private IndexDefinition indexIn(TableDefinition table) {
-    IndexDefinition index =
-        table
-            .index(requireNonNull(select.index()))
-            .orElseThrow(
-                () -> ServiceException.validation("The table does not have the specified index"));
-
-    if (index.vector() != null) {
-      throw ServiceException.validation("Scan operation not supported on this index type.");
-    }
-    if (statement.request().consistentRead() && index.kind() == IndexDefinition.Kind.GLOBAL) {
-      throw ServiceException.validation(
-          "Strongly consistent read is not supported on Global Secondary Indexes");
-    }
-    return index;
   }
 
   /** Covers all pages, since a client can forge a token for any of them. */
@@ -161,6 +132,7 @@ final class PagedSelect implements StatementPlan {
         .thenApply(done -> result.response());
   }
 
+  /** Returns whether the order is neither ascending nor one that ORDER BY asks for. */
   private boolean isReordered() {
     return readable < ranges.size()
         || (plan.backward()

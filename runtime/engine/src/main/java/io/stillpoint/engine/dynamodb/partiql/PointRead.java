@@ -46,7 +46,7 @@ record PointRead(KeyLookup lookup) implements StatementPlan {
 
   /** Plans a statement of a batch or transaction, whose WHERE clause may have only the key. */
   static PointRead require(BoundStatement statement, TableDefinition table, String operation) {
-    PagedSelect.rejectMultiAttributeIndex(statement, table);
+    IndexQualifier.rejectMultiAttribute(statement, table);
     PointRead read = of(statement, table);
     if (read == null || read.lookup().filter() != null) {
       throw ServiceException.validation(
