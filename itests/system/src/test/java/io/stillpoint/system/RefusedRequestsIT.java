@@ -101,9 +101,9 @@ class RefusedRequestsIT {
 
   @Test
   void closesShortenedList() throws Exception {
-    Map<String, ?> get = Map.of("Get", Map.of("TableName", "t".repeat(200), "Key", Map.of()));
-    byte[] body = json.writeValueAsBytes(Map.of("TransactItems", Collections.nCopies(101, get)));
-    String message = message(json.readTree(raw.send("TransactGetItems", body).body()));
-    assertTrue(message.contains(", …]' at 'transactItems'") && message.length() < 5000, message);
+    Map<String, ?> statement = Map.of("Statement", "t".repeat(200));
+    byte[] body = json.writeValueAsBytes(Map.of("Statements", Collections.nCopies(101, statement)));
+    String message = message(json.readTree(raw.send("BatchExecuteStatement", body).body()));
+    assertTrue(message.contains(", …]' at 'statements'") && message.length() < 5000, message);
   }
 }

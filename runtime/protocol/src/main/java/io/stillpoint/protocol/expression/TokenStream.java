@@ -1,6 +1,8 @@
 package io.stillpoint.protocol.expression;
 
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.validation.Fault;
+import io.stillpoint.protocol.validation.FaultException;
 import java.util.List;
 
 /**
@@ -35,8 +37,9 @@ final class TokenStream {
     if (text.chars().allMatch(c -> Lexer.isSpace((char) c))) {
       throw kind.invalid("The expression can not be empty;");
     }
-    if (utf8Length(text) > MAX_BYTES) {
-      throw kind.invalid("Expression size has exceeded the maximum allowed size;");
+    int size = utf8Length(text);
+    if (size > MAX_BYTES) {
+      throw new FaultException(new Fault.OversizedExpression(kind.parameter(), size));
     }
     this.tokens = Lexer.tokenize(text);
   }

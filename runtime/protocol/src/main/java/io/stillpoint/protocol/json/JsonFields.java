@@ -54,7 +54,7 @@ public record JsonFields(Json.Obj object) {
       Bytes json, long maxTreeBytes, String tooLarge, JsonReader.@Nullable Parts parts) {
     long maxBytes = JsonReader.textBytes(json) + maxTreeBytes;
     try (MemoryBudget.Reservation memory = MemoryBudget.forRequests(maxBytes).newReservation()) {
-      return new JsonFields(JsonReader.parse(json, memory, parts));
+      return new JsonFields(JsonReader.parseDocument(json, memory, parts));
     } catch (MemoryBudget.TooLargeException e) {
       throw new IllegalArgumentException(tooLarge, e);
     } catch (ServiceException e) {

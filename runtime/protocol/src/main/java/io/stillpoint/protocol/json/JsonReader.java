@@ -32,8 +32,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses a request body into a {@link Json} tree, in linear time and with recursion bounded by
- * {@link #MAX_DEPTH}.
+ * Parses a request body into a {@link Json} tree, in linear time and with bounded recursion.
  *
  * <p>As in DynamoDB, a body that is not a JSON object raises a SerializationException with no
  * message. Malformed UTF-8, lone surrogates and duplicate member names raise the same error,
@@ -41,10 +40,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JsonReader {
   /**
-   * Maximum nesting of arrays and objects. A valid item has at most 32 levels of two JSON
-   * containers each, and a request wraps an item in at most eight more.
+   * Maximum nesting of arrays and objects in a file or a response. A valid item has at most 32
+   * levels of two JSON containers each, and a document wraps an item in at most eight more.
    */
   public static final int MAX_DEPTH = 96;
+
+  /**
+   * In a request, an array or object at this depth is read as empty. No valid value reaches it, and
+   * DynamoDB reports other faults before a value's depth. Its newer validation layer gives up here.
+   */
+  private static final int TRUNCATION_DEPTH = 128;
+
+  /** Bounds what is skipped below that depth, because Jackson keeps an object for each level. */
+  private static final int MAX_SKIPPED_DEPTH = 2048;
 
   /** DynamoDB's message for a value nested deeper than 32 levels. */
   public static final String TOO_DEEP =
@@ -117,6 +125,7 @@ public final class JsonReader {
   record Parts(Pattern pointers, Consumer<Json.Obj> consumer) {}
 
   private final JsonParser parser;
+  private final boolean truncates;
   private final MemoryBudget.Reservation memory;
 
   /** Null if there are none, and while one is being parsed. */
@@ -129,24 +138,55 @@ public final class JsonReader {
   private long unreservedBytes;
 
   private JsonReader(
-      JsonParser parser, MemoryBudget.Reservation memory, @Nullable Parts parts, boolean shares) {
+      JsonParser parser,
+      MemoryBudget.Reservation memory,
+      @Nullable Parts parts,
+      boolean shares,
+      boolean truncates) {
     this.parser = parser;
+    this.truncates = truncates;
     this.memory = memory;
     this.parts = parts;
     shared = shares ? new HashMap<>() : null;
   }
 
   /**
-   * Parses a body that must consist of one JSON object.
+   * Parses a request body, which must consist of one JSON object. The result can be {@linkplain
+   * #isTruncated truncated}.
    *
    * @param memory the reservation to which the request's estimated heap use is charged; the caller
    *     releases it, even if parsing fails
    * @throws ServiceException a SerializationException if the body is malformed, a
-   *     ValidationException if it nests deeper than {@link #MAX_DEPTH}, or the memory budget's
-   *     error if the budget is exhausted
+   *     ValidationException if it nests thousands of levels deep, or the memory budget's error if
+   *     the budget is exhausted
    */
   public static Json.Obj parse(Bytes body, MemoryBudget.Reservation memory) {
-    return parse(body, memory, null);
+    return parse(body, memory, null, /* truncates= */ true);
+  }
+
+  /**
+   * Returns whether a request nests so deeply that {@link #parse} may have dropped the innermost
+   * part. What remains of such an attribute value is still too deep to be valid. Visits every node.
+   */
+  public static boolean isTruncated(Json.Obj request) {
+    return reaches(request, TRUNCATION_DEPTH);
+  }
+
+  private static boolean reaches(Json json, int depth) {
+    return switch (json) {
+      case Json.Obj object -> anyReaches(object.members().values(), depth - 1);
+      case Json.Arr array -> anyReaches(array.elements(), depth - 1);
+      case Json.Str _, Json.Num _, Json.Bool _, Json.Null _ -> false;
+    };
+  }
+
+  private static boolean anyReaches(Iterable<Json> children, int depth) {
+    for (Json child : children) {
+      if (reaches(child, depth)) {
+        return true;
+      }
+    }
+    return depth == 0;
   }
 
   /** Returns the line of the first syntax error or repeated member in a file, counted from 1. */
@@ -169,10 +209,17 @@ public final class JsonReader {
     return (long) COPIES * body.length();
   }
 
-  static Json.Obj parse(Bytes body, MemoryBudget.Reservation memory, @Nullable Parts parts) {
+  /** Parses a file or a response completely, and rejects it beyond {@link #MAX_DEPTH}. */
+  static Json.Obj parseDocument(
+      Bytes body, MemoryBudget.Reservation memory, @Nullable Parts parts) {
+    return parse(body, memory, parts, /* truncates= */ false);
+  }
+
+  private static Json.Obj parse(
+      Bytes body, MemoryBudget.Reservation memory, @Nullable Parts parts, boolean truncates) {
     try (JsonParser parser = open(body)) {
       JsonReader reader =
-          new JsonReader(parser, memory, parts, body.length() > STREAMING_THRESHOLD);
+          new JsonReader(parser, memory, parts, body.length() > STREAMING_THRESHOLD, truncates);
       reader.charge(textBytes(body));
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         throw malformed();
@@ -322,8 +369,8 @@ public final class JsonReader {
       case VALUE_TRUE -> Json.Bool.TRUE;
       case VALUE_FALSE -> Json.Bool.FALSE;
       case VALUE_NULL -> Json.Null.INSTANCE;
-      case START_OBJECT -> objectOrPart(nextDepth(depth));
-      case START_ARRAY -> array(nextDepth(depth));
+      case START_OBJECT -> descends(depth) ? objectOrPart(depth + 1) : EMPTY;
+      case START_ARRAY -> descends(depth) ? array(depth + 1) : new Json.Arr(List.of());
       default -> throw malformed();
     };
   }
@@ -341,11 +388,20 @@ public final class JsonReader {
     return new Json.Str(text);
   }
 
-  private static int nextDepth(int depth) {
-    if (depth == MAX_DEPTH) {
-      throw ServiceException.validation(TOO_DEEP);
+  /** Returns whether to read the array or object that has just begun. If not, skips to its end. */
+  private boolean descends(int depth) throws IOException {
+    if (depth < (truncates ? TRUNCATION_DEPTH - 1 : MAX_DEPTH)) {
+      return true;
     }
-    return depth + 1;
+    int open = 1;
+    while (open > 0) {
+      if (!truncates || open > MAX_SKIPPED_DEPTH) {
+        throw ServiceException.validation(TOO_DEEP);
+      }
+      JsonToken token = parser.nextToken();
+      open += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+    }
+    return false;
   }
 
   private static String requireWellFormed(String text) {

@@ -1,6 +1,5 @@
 package io.stillpoint.protocol.model;
 
-import static io.stillpoint.protocol.model.InvalidValueException.prefixed;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.bytes.Bytes;
@@ -8,9 +7,9 @@ import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.NumberRangeException;
 import io.stillpoint.format.item.Numbers;
 import io.stillpoint.format.item.Strings;
-import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
-import io.stillpoint.protocol.json.JsonReader;
+import io.stillpoint.protocol.validation.Fault;
+import io.stillpoint.protocol.validation.FaultException;
 import io.stillpoint.protocol.validation.TypeCheck;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -33,37 +32,41 @@ public final class AttributeValues {
   /** Maximum length of an attribute name in UTF-8 bytes. */
   private static final int MAX_NAME_BYTES = 65_535;
 
-  private static final String NOT_NUMERIC = "The parameter cannot be converted to a numeric value";
-  private static final String EMPTY =
-      "Supplied AttributeValue is empty, must contain exactly one of the supported datatypes";
-  private static final String MULTIPLE_TYPES =
-      "Supplied AttributeValue has more than one datatypes set, must contain exactly one of the"
-          + " supported datatypes";
-
   private AttributeValues() {}
 
   /**
    * Decodes the attributes of an item or key.
    *
-   * @throws InvalidValueException for the first invalid value
+   * @throws FaultException for the first invalid value
    */
   public static Map<String, AttributeValue> decodeAll(Json.Obj attributes) {
+    if (attributes.members().containsKey("")) {
+      throw new FaultException(Fault.Simple.EMPTY_ATTRIBUTE_NAME);
+    }
     return members(attributes, 1);
   }
 
   /**
    * Decodes one value.
    *
-   * @throws InvalidValueException if the value is invalid
+   * @throws FaultException if the value is invalid
    */
   public static AttributeValue decode(Json.Obj value) {
     return decode(value, 1);
   }
 
+  /**
+   * Decodes a value of ExpressionAttributeValues, for which DynamoDB allows one more level. An
+   * update that would store such a value fails later.
+   */
+  static AttributeValue decodeOperand(Json.Obj value) {
+    return decode(value, 0);
+  }
+
   private static Map<String, AttributeValue> members(Json.Obj object, int level) {
     Map<String, AttributeValue> members = new LinkedHashMap<>();
     for (Map.Entry<String, Json> member : object.members().entrySet()) {
-      checkName(member.getKey(), level == 1);
+      checkName(member.getKey(), false);
       members.put(member.getKey(), element(member.getValue(), level));
     }
     return members;
@@ -75,24 +78,23 @@ public final class AttributeValues {
    */
   static void checkName(String name, boolean topLevel) {
     if (topLevel && name.isEmpty()) {
-      throw ServiceException.invalidParameter("Empty attribute name");
+      throw new FaultException(Fault.Simple.EMPTY_ATTRIBUTE_NAME);
     }
     if (name.length() > MAX_NAME_BYTES / 3 && Strings.utf8Length(name) > MAX_NAME_BYTES) {
-      throw InvalidValueException.standalone(
-          "Attribute name is too large, must be less than " + (MAX_NAME_BYTES + 1) + " bytes");
+      throw new FaultException(Fault.Simple.OVERSIZED_ATTRIBUTE_NAME);
     }
   }
 
   private static AttributeValue element(Json value, int level) {
     if (!(value instanceof Json.Obj object)) {
-      throw new InvalidValueException(EMPTY);
+      throw new FaultException(new Fault.DataTypes(0));
     }
     return decode(object, level);
   }
 
   private static AttributeValue decode(Json.Obj object, int level) {
     if (level > MAX_LEVELS) {
-      throw InvalidValueException.standalone(JsonReader.TOO_DEEP);
+      throw new FaultException(Fault.Simple.TOO_DEEP);
     }
     AttributeValue value = null;
     int datatypes = 0;
@@ -106,7 +108,7 @@ public final class AttributeValues {
       }
     }
     if (datatypes != 1) {
-      throw new InvalidValueException(datatypes == 0 ? EMPTY : MULTIPLE_TYPES);
+      throw new FaultException(new Fault.DataTypes(datatypes));
     }
     return requireNonNull(value);
   }
@@ -122,7 +124,7 @@ public final class AttributeValues {
       case "BOOL" -> new AttributeValue.Bool(bool(json));
       case "NULL" -> {
         if (!bool(json)) {
-          throw InvalidValueException.of("Null attribute value types must have the value of true");
+          throw new FaultException(Fault.Simple.NULL_IS_FALSE);
         }
         yield AttributeValue.Null.INSTANCE;
       }
@@ -142,60 +144,38 @@ public final class AttributeValues {
   }
 
   private static AttributeValue strings(List<String> elements) {
-    requireNonEmpty(elements, "An string set  may not be empty");
-    if (new HashSet<>(elements).size() < elements.size()) {
-      throw InvalidValueException.ofNumberOrDuplicate(
-          prefixed("Input collection " + elements + " contains duplicates."));
-    }
+    checkSet(AttributeValue.Type.SS, elements, elements);
     return new AttributeValue.SS(elements);
   }
 
   private static AttributeValue numbers(List<String> elements) {
-    if (elements.isEmpty()) {
-      throw InvalidValueException.ofNumberOrDuplicate(prefixed("An number set  may not be empty"));
-    }
     List<BigDecimal> numbers = elements.stream().map(AttributeValues::number).toList();
-    if (new HashSet<>(numbers).size() < numbers.size()) {
-      throw InvalidValueException.ofNumberOrDuplicate("Input collection contains duplicates");
-    }
+    checkSet(AttributeValue.Type.NS, elements, numbers);
     return new AttributeValue.NS(numbers);
   }
 
   private static AttributeValue binaries(List<String> elements) {
-    requireNonEmpty(elements, "Binary sets should not be empty");
-    if (new HashSet<>(elements).size() < elements.size()) {
-      throw InvalidValueException.ofNumberOrDuplicate(
-          prefixed("Input collection " + elements + "of type BS contains duplicates."));
-    }
+    checkSet(AttributeValue.Type.BS, elements, elements);
     return new AttributeValue.BS(
         elements.stream().map(text -> Bytes.wrap(Base64.getDecoder().decode(text))).toList());
   }
 
-  private static void requireNonEmpty(List<String> elements, String message) {
-    if (elements.isEmpty()) {
-      throw InvalidValueException.of(message);
+  private static void checkSet(AttributeValue.Type type, List<String> sent, List<?> compared) {
+    if (sent.isEmpty()) {
+      throw new FaultException(new Fault.EmptySet(type));
+    }
+    if (new HashSet<>(compared).size() < compared.size()) {
+      throw new FaultException(new Fault.Duplicates(type, sent));
     }
   }
 
   private static BigDecimal number(String text) {
-    if (text.isEmpty()) {
-      throw InvalidValueException.ofNumberOrDuplicate(NOT_NUMERIC);
-    }
     try {
       return Numbers.parse(text);
     } catch (NumberFormatException e) {
-      throw InvalidValueException.ofNumberOrDuplicate(NOT_NUMERIC + ": " + text);
+      throw new FaultException(new Fault.NotNumeric(text));
     } catch (NumberRangeException e) {
-      throw InvalidValueException.ofNumberOrDuplicate(
-          switch (e.reason()) {
-            case OVERFLOW ->
-                "Number overflow. Attempting to store a number with magnitude larger than supported"
-                    + " range";
-            case UNDERFLOW ->
-                "Number underflow. Attempting to store a number with magnitude smaller than"
-                    + " supported range";
-            case PRECISION -> "Attempting to store more than 38 significant digits in a Number";
-          });
+      throw new FaultException(new Fault.NumberOutOfRange(text, e.reason()));
     }
   }
 
@@ -208,7 +188,7 @@ public final class AttributeValues {
     List<String> texts = new ArrayList<>();
     for (Json element : ((Json.Arr) json).elements()) {
       if (!(element instanceof Json.Str text)) {
-        throw InvalidValueException.of("An element of a set may not be null");
+        throw new FaultException(Fault.Simple.NULL_IN_SET);
       }
       texts.add(text.value());
     }

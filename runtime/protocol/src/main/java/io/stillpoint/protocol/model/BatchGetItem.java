@@ -8,12 +8,14 @@ import static io.stillpoint.protocol.validation.Shape.member;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.expression.Expression;
 import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.NewerLayer;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,39 +54,49 @@ public record BatchGetItem(List<Keys> tables, ReturnConsumedCapacity returnConsu
       Shape.struct(
           "BatchGetItemInput",
           member(
-                  "RequestItems",
-                  Shape.map(
-                      Shape.element(
-                          "KeysAndAttributes",
-                          member(
-                                  "Keys",
-                                  Shape.list(Shape.innerAttributes()),
-                                  present(),
-                                  minLength(1),
-                                  maxLength(MAX_KEYS))
-                              .withoutValue(),
-                          Shapes.ATTRIBUTES_TO_GET,
-                          Shapes.CONSISTENT_READ,
-                          Shapes.PROJECTION,
-                          Shapes.NAMES),
-                      Shape.PACKAGE + "KeysAndAttributes"),
-                  Shapes.TABLE_NAMES)
-              .withoutValue(),
+              "RequestItems",
+              Shape.map(
+                  Shape.element(
+                      "KeysAndAttributes",
+                      member(
+                          "Keys",
+                          Shape.list(Shape.innerAttributes()),
+                          present(),
+                          minLength(1),
+                          maxLength(MAX_KEYS)),
+                      Shapes.ATTRIBUTES_TO_GET,
+                      Shapes.CONSISTENT_READ,
+                      Shapes.PROJECTION,
+                      Shapes.NAMES),
+                  Shape.PACKAGE + "KeysAndAttributes"),
+              minLength(1),
+              Shapes.TABLE_NAMES),
           Shapes.CONSUMED_CAPACITY);
 
   /**
    * Validates and decodes a request body.
    *
+   * @param checkProjection rejects an invalid projection. Called only if there are too many keys,
+   *     which DynamoDB reports after the projections
    * @throws io.stillpoint.protocol.error.ServiceException with DynamoDB's error if the body is
    *     invalid
    */
-  public static BatchGetItem from(Json.Obj request) {
+  public static BatchGetItem from(Json.Obj request, Consumer<Keys> checkProjection) {
+    return NewerLayer.PLAIN.validate(request, () -> decode(request, checkProjection));
+  }
+
+  private static BatchGetItem decode(Json.Obj request, Consumer<Keys> checkProjection) {
     Input input = Parameters.validateBatch(request, SHAPE, "BatchGetItem");
     List<Keys> tables = new ArrayList<>();
-    int[] count = {0};
-    input
-        .requiredStructMap("RequestItems")
-        .forEach((name, table) -> tables.add(keys(TableRef.of(name), table, count)));
+    int count = 0;
+    for (Map.Entry<String, Input> table : input.requiredStructMap("RequestItems").entrySet()) {
+      tables.add(keys(TableRef.of(table.getKey()), table.getValue()));
+      count += tables.getLast().keys().size();
+      if (count > MAX_KEYS) {
+        tables.forEach(checkProjection);
+        throw Input.invalid("Too many items requested for the BatchGetItem call");
+      }
+    }
     if (tables.stream().anyMatch(table -> table.attributesToGet() != null)
         && tables.stream()
             .anyMatch(table -> table.projectionExpression() instanceof Expression.Text)) {
@@ -94,7 +106,7 @@ public record BatchGetItem(List<Keys> tables, ReturnConsumedCapacity returnConsu
     return new BatchGetItem(tables, Parameters.consumedCapacity(input));
   }
 
-  private static Keys keys(TableRef table, Input input, int[] count) {
+  private static Keys keys(TableRef table, Input input) {
     Parameters.checkExpressions(input, List.of("ProjectionExpression"), List.of("AttributesToGet"));
     ExpressionAttributes attributes = ExpressionAttributes.from(input);
     List<Map<String, AttributeValue>> keys = new ArrayList<>();
@@ -103,9 +115,6 @@ public record BatchGetItem(List<Keys> tables, ReturnConsumedCapacity returnConsu
       Map<String, AttributeValue> key = AttributeValues.decodeAll(each.object());
       if (!seen.add(key)) {
         throw Input.invalid("Provided list of item keys contains duplicates");
-      }
-      if (++count[0] > MAX_KEYS) {
-        throw Input.invalid("Too many items requested for the BatchGetItem call");
       }
       keys.add(key);
     }

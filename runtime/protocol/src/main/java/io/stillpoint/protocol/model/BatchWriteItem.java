@@ -7,10 +7,14 @@ import static io.stillpoint.protocol.validation.Shape.member;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Constraint;
+import io.stillpoint.protocol.validation.Fault;
+import io.stillpoint.protocol.validation.FaultException;
+import io.stillpoint.protocol.validation.NewerLayer;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A validated BatchWriteItem request with at most 25 puts and deletes. The operation checks for
@@ -55,8 +59,6 @@ public record BatchWriteItem(
   private static final Shape.Struct SHAPE =
       Shape.struct(
           "BatchWriteItemInput",
-          Shapes.CONSUMED_CAPACITY,
-          Shapes.COLLECTION_METRICS,
           member(
               "RequestItems",
               Shape.map(
@@ -66,8 +68,11 @@ public record BatchWriteItem(
                           member("DeleteRequest", Shape.struct("DeleteRequest", Shapes.KEY)),
                           member("PutRequest", Shape.struct("PutRequest", Shapes.ITEM)))),
                   "java.util.List<" + Shape.PACKAGE + "WriteRequest>"),
+              minLength(1),
               Shapes.TABLE_NAMES,
-              Constraint.mapValues(maxLength(MAX_WRITES), minLength(1))));
+              Constraint.mapValues(maxLength(MAX_WRITES), minLength(1))),
+          Shapes.CONSUMED_CAPACITY,
+          Shapes.COLLECTION_METRICS);
 
   /**
    * Validates and decodes a request body.
@@ -76,23 +81,24 @@ public record BatchWriteItem(
    *     invalid
    */
   public static BatchWriteItem from(Json.Obj request) {
+    return NewerLayer.PLAIN.validate(request, () -> decode(request));
+  }
+
+  private static BatchWriteItem decode(Json.Obj request) {
     Input input = Parameters.validateBatch(request, SHAPE, "BatchWriteItem");
     Input tables = input.requiredStruct("RequestItems");
+    Set<String> names = tables.object().members().keySet();
+    if (names.stream().mapToInt(name -> tables.structList(name).size()).sum() > MAX_WRITES) {
+      throw Input.invalid("Too many items requested for the BatchWriteItem call");
+    }
     List<Writes> all = new ArrayList<>();
-    int count = 0;
-    for (String name : tables.object().members().keySet()) {
+    for (String name : names) {
       List<Input> requests = tables.structList(name);
       if (requests.stream().anyMatch(r -> r.has("PutRequest") == r.has("DeleteRequest"))) {
-        throw Input.invalid(
-            "Supplied AttributeValue has more than one datatypes set, must contain exactly one of"
-                + " the supported datatypes");
+        // DynamoDB words this as it does an attribute value of two types.
+        throw new FaultException(new Fault.DataTypes(2));
       }
-      List<Write> writes = requests.stream().map(BatchWriteItem::write).toList();
-      count += writes.size();
-      if (count > MAX_WRITES) {
-        throw Input.invalid("Too many items requested for the BatchWriteItem call");
-      }
-      all.add(new Writes(TableRef.of(name), writes));
+      all.add(new Writes(TableRef.of(name), requests.stream().map(BatchWriteItem::write).toList()));
     }
     Parameters.checkDistinct(all.stream().map(Writes::table).toList());
     return new BatchWriteItem(

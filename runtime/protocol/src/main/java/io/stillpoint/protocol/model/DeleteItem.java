@@ -2,6 +2,7 @@ package io.stillpoint.protocol.model;
 
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.NewerLayer;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
 import java.util.Map;
@@ -16,17 +17,17 @@ public record DeleteItem(Map<String, AttributeValue> key, WriteOptions options) 
   private static final Shape.Struct SHAPE =
       Shape.struct(
           "DeleteItemInput",
-          Shapes.CONSUMED_CAPACITY,
-          Shapes.TABLE_NAME,
           Shapes.RETURN_VALUES,
-          Shapes.COLLECTION_METRICS,
-          Shapes.KEY,
           Shapes.CONDITIONAL_OPERATOR,
           LegacyConditions.EXPECTED,
+          Shapes.ON_CONDITION_FAILURE,
+          Shapes.CONSUMED_CAPACITY,
+          Shapes.COLLECTION_METRICS,
+          Shapes.KEY,
+          Shapes.TABLE_NAME,
           Shapes.CONDITION,
           Shapes.VALUES,
-          Shapes.NAMES,
-          Shapes.ON_CONDITION_FAILURE);
+          Shapes.NAMES);
 
   /**
    * Validates and decodes a request body.
@@ -35,6 +36,10 @@ public record DeleteItem(Map<String, AttributeValue> key, WriteOptions options) 
    *     invalid
    */
   public static DeleteItem from(Json.Obj request) {
+    return NewerLayer.PUT_OR_DELETE.validate(request, () -> decode(request));
+  }
+
+  private static DeleteItem decode(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
     Parameters.checkExpressions(
         input, List.of("ConditionExpression"), List.of("Expected", "ConditionalOperator"));

@@ -2,6 +2,8 @@ package io.stillpoint.protocol.model;
 
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.Strings;
+import io.stillpoint.protocol.validation.Fault;
+import io.stillpoint.protocol.validation.FaultException;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -58,9 +60,9 @@ public record ExpressionAttributes(Map<String, String> names, Map<String, Attrib
 
   private static AttributeValue value(String key, Input value) {
     try {
-      return AttributeValues.decode(value.object());
-    } catch (InvalidValueException e) {
-      throw e.withContext("ExpressionAttributeValues contains invalid value: ", " for key " + key);
+      return AttributeValues.decodeOperand(value.object());
+    } catch (FaultException e) {
+      throw new FaultException(new Fault.InPlaceholder(key, e.fault()));
     }
   }
 

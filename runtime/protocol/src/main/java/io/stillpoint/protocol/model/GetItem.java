@@ -3,6 +3,7 @@ package io.stillpoint.protocol.model;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.expression.Expression;
 import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.NewerLayer;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,10 @@ public record GetItem(
    *     invalid
    */
   public static GetItem from(Json.Obj request) {
+    return NewerLayer.PLAIN.validate(request, () -> decode(request));
+  }
+
+  private static GetItem decode(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
     Parameters.checkExpressions(input, List.of("ProjectionExpression"), List.of("AttributesToGet"));
     Map<String, AttributeValue> key = input.requiredAttributes("Key");

@@ -4,6 +4,7 @@ import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.ConstraintCheck;
+import io.stillpoint.protocol.validation.FaultException;
 import io.stillpoint.protocol.validation.Shape;
 import io.stillpoint.protocol.validation.TypeCheck;
 import io.stillpoint.protocol.validation.WholeNumber;
@@ -158,7 +159,7 @@ record Input(Json.Obj object) {
   /**
    * Decodes an item or key, or returns null if the member is absent.
    *
-   * @throws InvalidValueException for the first invalid value
+   * @throws FaultException for the first invalid value
    */
   @Nullable Map<String, AttributeValue> attributes(String name) {
     return object.get(name) instanceof Json.Obj attributes

@@ -7,6 +7,8 @@ import io.stillpoint.protocol.expression.Expression;
 import io.stillpoint.protocol.expression.Syntax;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.ConstraintCheck;
+import io.stillpoint.protocol.validation.Fault;
+import io.stillpoint.protocol.validation.FaultException;
 import io.stillpoint.protocol.validation.Shape;
 import io.stillpoint.protocol.validation.TypeCheck;
 import java.util.HashSet;
@@ -54,11 +56,7 @@ final class Parameters {
     if (!withValues.isEmpty()
         && input.has("ExpressionAttributeValues")
         && withValues.stream().noneMatch(input::has)) {
-      throw Input.invalid(
-          "ExpressionAttributeValues can only be specified when using expressions: "
-              + String.join(" and ", withValues)
-              + (withValues.size() > 1 ? " are" : " is")
-              + " null");
+      throw new FaultException(new Fault.ValuesWithoutExpression(withValues));
     }
   }
 
@@ -72,10 +70,10 @@ final class Parameters {
             + "}");
   }
 
-  /** Validates like {@link Input#validate}, but first requires a table in RequestItems. */
+  /** Validates like {@link Input#validate}, but first requires RequestItems. */
   static Input validateBatch(Json.Obj request, Shape.Struct shape, String operation) {
     TypeCheck.check(request, shape);
-    if (!(request.get("RequestItems") instanceof Json.Obj tables) || tables.members().isEmpty()) {
+    if (request.get("RequestItems") == null) {
       throw Input.invalid("The requestItems parameter is required for " + operation);
     }
     ConstraintCheck.check(request, shape);
@@ -175,9 +173,7 @@ final class Parameters {
               + (select == Select.COUNT ? "only the Count" : select.name()));
     }
     if (!projection && select == Select.SPECIFIC_ATTRIBUTES) {
-      throw Input.invalid(
-          "Must specify the AttributesToGet or ProjectionExpression when choosing to get"
-              + " SPECIFIC_ATTRIBUTES");
+      throw new FaultException(Fault.Simple.MISSING_PROJECTION);
     }
     if (select == Select.ALL_PROJECTED_ATTRIBUTES && !input.has("IndexName")) {
       // DynamoDB uses this wording for Scan as well.
@@ -201,17 +197,12 @@ final class Parameters {
     }
   }
 
-  /**
-   * Decodes ExclusiveStartKey, or returns null if it is absent. DynamoDB prefixes most errors about
-   * this parameter, except those about numbers and duplicates.
-   */
+  /** Decodes ExclusiveStartKey, or returns null if it is absent. */
   static @Nullable Map<String, AttributeValue> startKey(Input input) {
     try {
       return input.attributes("ExclusiveStartKey");
-    } catch (InvalidValueException e) {
-      throw e.kind() == InvalidValueException.Kind.NUMBER_OR_DUPLICATE
-          ? e
-          : e.withContext("The provided starting key is invalid: ", "");
+    } catch (FaultException e) {
+      throw new FaultException(new Fault.InStartKey(e.fault()));
     }
   }
 }

@@ -5,6 +5,7 @@ import static io.stillpoint.protocol.validation.Shape.string;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.expression.Expression;
 import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.NewerLayer;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,7 @@ public record Query(
           Shapes.TABLE_NAME,
           Shapes.CONDITIONAL_OPERATOR,
           Shapes.ATTRIBUTES_TO_GET,
-          Shapes.LIMIT.withoutValue(),
+          Shapes.LIMIT,
           LegacyConditions.conditions("KeyConditions"),
           Shapes.START_KEY,
           Shapes.CONSISTENT_READ,
@@ -62,6 +63,10 @@ public record Query(
    *     invalid
    */
   public static Query from(Json.Obj request) {
+    return NewerLayer.PLAIN.validate(request, () -> decode(request));
+  }
+
+  private static Query decode(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
     Parameters.checkExpressions(
         input,

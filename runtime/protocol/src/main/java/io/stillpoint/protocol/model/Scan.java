@@ -7,6 +7,9 @@ import static io.stillpoint.protocol.validation.Shape.member;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.expression.Expression;
 import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Fault;
+import io.stillpoint.protocol.validation.FaultException;
+import io.stillpoint.protocol.validation.NewerLayer;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +71,10 @@ public record Scan(
    *     invalid
    */
   public static Scan from(Json.Obj request) {
+    return NewerLayer.PLAIN.validate(request, () -> decode(request));
+  }
+
+  private static Scan decode(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
     Parameters.checkExpressions(
         input,
@@ -106,12 +113,7 @@ public record Scan(
               + " TotalSegments is present");
     }
     if (segment != null && total != null && segment >= total) {
-      throw Input.invalid(
-          "The Segment parameter is zero-based and must be less than parameter TotalSegments:"
-              + " Segment: "
-              + segment
-              + " is not less than TotalSegments: "
-              + total);
+      throw new FaultException(new Fault.SegmentOutOfRange(segment, total));
     }
   }
 }

@@ -14,6 +14,7 @@ import io.stillpoint.format.table.VectorSchema;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.Expression;
 import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.FaultException;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +93,7 @@ public record SearchVectors(
       if (VectorEntry.isElement(value)) {
         return value;
       }
-    } catch (InvalidValueException e) {
+    } catch (FaultException e) {
       // DynamoDB has one message for every invalid element.
     }
     throw Input.invalid(

@@ -49,12 +49,7 @@ final class Shapes {
 
   /** The TableName member of item operations. */
   static final Shape.Member TABLE_NAME =
-      string(
-          "TableName",
-          present(),
-          nameOrArn(matching(Constraint.NAME_PATTERN)),
-          nameOrArn(minLength(3)),
-          nameOrArn(maxLength(255)));
+      string("TableName", present(), minLength(1), nameOrArn(Constraint.tableName()));
 
   /** The constraints on the keys of a batch's RequestItems map. */
   static final Constraint TABLE_NAMES =
@@ -72,12 +67,20 @@ final class Shapes {
 
   /** Declares an optional member that holds the name of a table or index, but no ARN. */
   static Shape.Member optionalName(String member) {
-    return string(member, matching(Constraint.NAME_PATTERN), minLength(3), maxLength(255));
+    return string(
+        member,
+        matching(Constraint.NAME_PATTERN),
+        Constraint.nameLongEnough(),
+        Constraint.nameShortEnough());
   }
 
   /** Declares a required member that holds the name of a table, index or backup, but no ARN. */
   static Shape.Member name(String member) {
     return string(
-        member, present(), matching(Constraint.NAME_PATTERN), minLength(3), maxLength(255));
+        member,
+        present(),
+        matching(Constraint.NAME_PATTERN),
+        Constraint.nameLongEnough(),
+        Constraint.nameShortEnough());
   }
 }

@@ -1,12 +1,8 @@
 package io.stillpoint.protocol.model;
 
-import static io.stillpoint.protocol.validation.Constraint.nameOrArn;
-import static io.stillpoint.protocol.validation.Shape.string;
-
 import io.stillpoint.format.table.Throughput;
 import io.stillpoint.format.table.Throughput.Units;
 import io.stillpoint.protocol.json.Json;
-import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.ConstraintCheck;
 import io.stillpoint.protocol.validation.Shape;
 import io.stillpoint.protocol.validation.TableNames;
@@ -18,10 +14,7 @@ final class TableParameters {
 
   private static final long MAX_UNITS = 1_000_000_000_000L;
 
-  private static final Shape.Struct NAME_LENGTH =
-      Shape.struct(
-          "TableName",
-          string("TableName", Constraint.minLength(3), nameOrArn(Constraint.maxLength(255))));
+  private static final Shape.Struct NAME = Shape.struct("TableName", Shapes.TABLE_NAME);
 
   private TableParameters() {}
 
@@ -34,7 +27,9 @@ final class TableParameters {
       throw Input.invalid(
           "The parameter 'TableName' is required but was not present in the request");
     }
-    ConstraintCheck.check(request, NAME_LENGTH);
+    if (name.length() < 3 || name.length() > 255) {
+      ConstraintCheck.check(request, NAME);
+    }
     ConstraintCheck.check(request, shape);
     return input;
   }

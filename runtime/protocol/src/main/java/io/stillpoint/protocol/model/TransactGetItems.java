@@ -7,6 +7,7 @@ import static io.stillpoint.protocol.validation.Shape.member;
 
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.NewerLayer;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +64,10 @@ public record TransactGetItems(List<Get> gets, ReturnConsumedCapacity returnCons
    *     invalid
    */
   public static TransactGetItems from(Json.Obj request) {
+    return NewerLayer.PLAIN.validate(request, () -> decode(request));
+  }
+
+  private static TransactGetItems decode(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
     List<Get> gets =
         input.structList("TransactItems").stream()

@@ -7,10 +7,16 @@ import static io.stillpoint.protocol.validation.Shape.member;
 import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Fault;
+import io.stillpoint.protocol.validation.FaultException;
+import io.stillpoint.protocol.validation.NewerLayer;
 import io.stillpoint.protocol.validation.Shape;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +69,18 @@ public record TransactWriteItems(
       @Nullable String updateExpression,
       @Nullable String conditionExpression,
       ExpressionAttributes attributes,
-      ReturnValuesOnConditionCheckFailure onConditionCheckFailure) {}
+      ReturnValuesOnConditionCheckFailure onConditionCheckFailure) {
+    private Action withKey(Map<String, AttributeValue> key) {
+      return new Action(
+          kind,
+          table,
+          key,
+          updateExpression,
+          conditionExpression,
+          attributes,
+          onConditionCheckFailure);
+    }
+  }
 
   public TransactWriteItems {
     actions = List.copyOf(actions);
@@ -106,13 +123,33 @@ public record TransactWriteItems(
   /**
    * Validates and decodes a request body.
    *
+   * @param checkExpressions rejects invalid expressions. Called only once an action has proved
+   *     invalid, because DynamoDB reports the first fault in the order of the actions
    * @throws io.stillpoint.protocol.error.ServiceException with DynamoDB's error if the body is
    *     invalid
    */
-  public static TransactWriteItems from(Json.Obj request) {
+  public static TransactWriteItems from(Json.Obj request, Consumer<Action> checkExpressions) {
+    return NewerLayer.PLAIN.validate(request, () -> decode(request, checkExpressions));
+  }
+
+  private static TransactWriteItems decode(Json.Obj request, Consumer<Action> checkExpressions) {
     Input input = Input.validate(request, SHAPE);
-    List<Action> actions =
-        input.structList("TransactItems").stream().map(TransactWriteItems::action).toList();
+    List<Action> actions = new ArrayList<>();
+    try {
+      for (Input item : input.structList("TransactItems")) {
+        Kind kind = kind(item);
+        Input members = item.requiredStruct(kind.member);
+        Action action = action(kind, members);
+        // An action's expressions are checked before its key, but after its item.
+        actions.add(action);
+        if (kind != Kind.PUT) {
+          actions.set(actions.size() - 1, action.withKey(members.requiredAttributes("Key")));
+        }
+      }
+    } catch (ServiceException e) {
+      actions.forEach(checkExpressions);
+      throw e;
+    }
     return new TransactWriteItems(
         actions,
         input.text("ClientRequestToken"),
@@ -120,13 +157,19 @@ public record TransactWriteItems(
         Parameters.collectionMetrics(input));
   }
 
-  private static Action action(Input item) {
+  private static Kind kind(Input item) {
     List<Kind> given = Stream.of(Kind.values()).filter(kind -> item.has(kind.member)).toList();
-    if (given.size() != 1) {
+    if (given.isEmpty()) {
+      throw new FaultException(Fault.Simple.MISSING_ACTION);
+    }
+    if (given.size() > 1) {
       throw Input.invalid("TransactItems can only contain one of Check, Put, Update or Delete");
     }
-    Kind kind = given.get(0);
-    Input input = item.requiredStruct(kind.member);
+    return given.getFirst();
+  }
+
+  /** Decodes an action, except for its key. */
+  private static Action action(Kind kind, Input input) {
     Parameters.checkExpressions(
         input,
         kind == Kind.UPDATE
@@ -137,7 +180,7 @@ public record TransactWriteItems(
         new Action(
             kind,
             input.table("TableName"),
-            input.requiredAttributes(kind == Kind.PUT ? "Item" : "Key"),
+            kind == Kind.PUT ? input.requiredAttributes("Item") : Map.of(),
             kind == Kind.UPDATE ? input.requiredText("UpdateExpression") : null,
             input.text("ConditionExpression"),
             ExpressionAttributes.from(input),

@@ -5,6 +5,7 @@ import static io.stillpoint.protocol.validation.Shape.string;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.expression.Expression;
 import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.NewerLayer;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
 import java.util.Map;
@@ -24,17 +25,17 @@ public record UpdateItem(
           "UpdateItemInput",
           Shapes.CONSUMED_CAPACITY,
           Shapes.TABLE_NAME,
-          Shapes.COLLECTION_METRICS,
           Shapes.RETURN_VALUES,
-          Shapes.KEY,
           Shapes.CONDITIONAL_OPERATOR,
           LegacyConditions.EXPECTED,
           LegacyUpdates.ATTRIBUTE_UPDATES,
+          Shapes.ON_CONDITION_FAILURE,
+          Shapes.COLLECTION_METRICS,
+          Shapes.KEY,
           Shapes.CONDITION,
           string("UpdateExpression"),
           Shapes.VALUES,
-          Shapes.NAMES,
-          Shapes.ON_CONDITION_FAILURE);
+          Shapes.NAMES);
 
   /**
    * Validates and decodes a request body.
@@ -43,6 +44,10 @@ public record UpdateItem(
    *     invalid
    */
   public static UpdateItem from(Json.Obj request) {
+    return NewerLayer.UPDATE.validate(request, () -> decode(request));
+  }
+
+  private static UpdateItem decode(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
     Parameters.checkExpressions(
         input,

@@ -1,6 +1,7 @@
 package io.stillpoint.protocol.validation;
 
 import io.stillpoint.protocol.json.Json;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,12 +15,45 @@ final class ErrorValueFormatter {
 
   private final StringBuilder text = new StringBuilder();
 
-  private ErrorValueFormatter() {}
+  private final String comma;
+
+  private ErrorValueFormatter(String comma) {
+    this.comma = comma;
+  }
 
   static String format(Json value, Shape shape) {
-    ErrorValueFormatter formatter = new ErrorValueFormatter();
+    ErrorValueFormatter formatter = new ErrorValueFormatter(", ");
     formatter.append(value, shape);
     return formatter.text.toString();
+  }
+
+  /** Formats a value as compact JSON, but without escapes. */
+  static String formatAsJson(Json value) {
+    ErrorValueFormatter formatter = new ErrorValueFormatter(",");
+    formatter.appendJson(value);
+    return formatter.text.toString();
+  }
+
+  private void appendJson(Json value) {
+    switch (value) {
+      case Json.Str string -> appendQuoted(string.value());
+      case Json.Arr array -> appendAll("[", array.elements(), this::appendJson, "]");
+      case Json.Obj object ->
+          appendAll("{", object.members().entrySet(), this::appendJsonMember, "}");
+      case Json.Num _, Json.Bool _, Json.Null _ -> append(value, Shape.Any.ANY);
+    }
+  }
+
+  private void appendJsonMember(Map.Entry<String, Json> member) {
+    appendQuoted(member.getKey());
+    text.append(':');
+    appendJson(member.getValue());
+  }
+
+  private void appendQuoted(String value) {
+    text.append('"');
+    appendText(value);
+    text.append('"');
   }
 
   private void append(@Nullable Json value, Shape shape) {
@@ -74,7 +108,7 @@ final class ErrorValueFormatter {
         break;
       }
       appender.accept(element);
-      separator = ", ";
+      separator = comma;
     }
     text.append(close);
   }

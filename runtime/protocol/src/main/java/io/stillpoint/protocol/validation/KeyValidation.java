@@ -35,7 +35,7 @@ public final class KeyValidation {
       "Transaction request cannot include multiple operations on one item";
 
   private static final String NOT_VALID = "One or more parameter values are not valid. ";
-  private static final String START_KEY = "The provided starting key is invalid";
+  static final String START_KEY = "The provided starting key is invalid";
 
   private KeyValidation() {}
 
@@ -92,49 +92,43 @@ public final class KeyValidation {
    * Checks that an ExclusiveStartKey has exactly the key attributes of the table and the index.
    *
    * @param index the index's key schema, or null when reading the table
-   * @param scan true for Scan and false for Query; their messages differ
    */
   public static void checkStartKey(
-      KeySchema table,
-      @Nullable KeySchema index,
-      Map<String, AttributeValue> startKey,
-      boolean scan) {
+      KeySchema table, @Nullable KeySchema index, Map<String, AttributeValue> startKey) {
     HashSet<String> names = new HashSet<>();
     table.attributes().forEach(attribute -> names.add(attribute.name()));
     if (index != null) {
       index.attributes().forEach(attribute -> names.add(attribute.name()));
     }
     if (startKey.size() != names.size()) {
-      throw ServiceException.validation(
-          scan && index == null ? START_KEY + ": " + SCHEMA_MISMATCH : START_KEY);
+      throw ServiceException.validation(START_KEY);
     }
-    KeySchema read = index == null ? table : index;
-    if (index != null || !scan) {
-      for (KeyAttribute attribute : read.attributes()) {
-        AttributeValue value = startKey.get(attribute.name());
-        if (value == null) {
-          throw ServiceException.validation(START_KEY);
-        }
-        checkPart(read, attribute, value);
-      }
+    if (index != null) {
+      index.attributes().forEach(attribute -> checkStartPart(index, attribute, startKey));
     }
-    for (KeyAttribute attribute : table.attributes()) {
-      try {
-        checkPart(table, attribute, startKey.get(attribute.name()));
-      } catch (ServiceException e) {
-        throw ServiceException.validation(START_KEY + ": " + e.getMessage());
-      }
+    table.attributes().forEach(attribute -> checkStartPart(table, attribute, startKey));
+  }
+
+  private static void checkStartPart(
+      KeySchema schema, KeyAttribute attribute, Map<String, AttributeValue> startKey) {
+    AttributeValue value = startKey.get(attribute.name());
+    if (value == null || value.type() != attribute.type()) {
+      throw ServiceException.validation(START_KEY);
+    }
+    try {
+      checkValue(schema, attribute, value);
+    } catch (ServiceException e) {
+      throw ServiceException.validation(START_KEY + ": " + e.getMessage());
     }
   }
 
   /** Checks the number of attributes in a query's start key, and its first partition attribute. */
   public static void checkStartKeyBegins(
       KeySchema read, int attributes, Map<String, AttributeValue> startKey) {
-    KeyAttribute first = read.attributes().get(0);
-    if (startKey.size() != attributes || !startKey.containsKey(first.name())) {
+    if (startKey.size() != attributes) {
       throw ServiceException.validation(START_KEY);
     }
-    checkPart(read, first, startKey.get(first.name()));
+    checkStartPart(read, read.attributes().getFirst(), startKey);
   }
 
   /** Throws a ValidationException with the given message if two keys are equal. */

@@ -72,14 +72,6 @@ public sealed interface Shape {
    * @param constraints the constraints, in reporting order
    */
   record Member(String name, String path, Shape shape, List<Constraint> constraints) {
-    /**
-     * Returns a member whose violations have DynamoDB's newer form, {@code Value at 'Limit'}: the
-     * name keeps its capital letter and the value is not echoed.
-     */
-    public Member withoutValue() {
-      return new Member(name, name, shape, constraints);
-    }
-
     /** Returns a member with the same shape and constraints, but another name. */
     public Member named(String newName) {
       return member(newName, shape, constraints.toArray(Constraint[]::new));

@@ -1,8 +1,10 @@
 package io.stillpoint.protocol.json;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.protocol.error.ErrorType;
@@ -129,6 +131,27 @@ class JsonReaderTest {
       assertEquals(ErrorType.VALIDATION, refused.type());
       assertEquals(JsonReader.TOO_DEEP, refused.getMessage());
     }
+  }
+
+  @Test
+  void truncatesDeepRequestAndReadsOn() {
+    assertFalse(JsonReader.isTruncated(Parsed.json(nested(126))));
+    Json.Obj truncated = Parsed.json(nested(1000));
+    assertTrue(JsonReader.isTruncated(truncated));
+    assertEquals(Parsed.json(nested(127)), truncated);
+    assertEquals(Json.Bool.TRUE, truncated.get("b"));
+    assertThrows(
+        ServiceException.class, () -> Parsed.json(Bytes.utf8("{\"a\":" + "[".repeat(200))));
+  }
+
+  @Test
+  void neverTruncatesDocument() {
+    assertThrows(
+        IllegalArgumentException.class, () -> JsonFields.parse(nested(JsonReader.MAX_DEPTH)));
+  }
+
+  private static Bytes nested(int arrays) {
+    return Bytes.utf8("{\"a\":" + "[".repeat(arrays) + "]".repeat(arrays) + ",\"b\":true}");
   }
 
   @Test

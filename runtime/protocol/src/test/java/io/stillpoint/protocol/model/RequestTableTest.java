@@ -46,10 +46,10 @@ class RequestTableTest {
           Map.entry("DeleteItem", DeleteItem::from),
           Map.entry("Query", Query::from),
           Map.entry("Scan", Scan::from),
-          Map.entry("BatchGetItem", BatchGetItem::from),
+          Map.entry("BatchGetItem", body -> BatchGetItem.from(body, _ -> {})),
           Map.entry("BatchWriteItem", BatchWriteItem::from),
           Map.entry("TransactGetItems", TransactGetItems::from),
-          Map.entry("TransactWriteItems", TransactWriteItems::from));
+          Map.entry("TransactWriteItems", body -> TransactWriteItems.from(body, _ -> {})));
 
   static Stream<Row> rowsWithoutTables() {
     return RequestTable.rows(FOLDER).stream()

@@ -106,24 +106,16 @@ class KeyValidationTest {
   void requiresTableAndIndexKeysInStartKey() {
     String invalid = "The provided starting key is invalid";
     Map<String, AttributeValue> both = Map.of("pk", TEXT, "sk", BLOB, "gpk", TEXT, "gsk", ONE);
-    assertDoesNotThrow(() -> KeyValidation.checkStartKey(TABLE, INDEX, both, false));
-    assertDoesNotThrow(() -> KeyValidation.checkStartKey(TABLE, null, key(TEXT, BLOB), true));
-    assertRejected(
-        invalid + ": " + KeyValidation.SCHEMA_MISMATCH,
-        () -> KeyValidation.checkStartKey(TABLE, null, both, true));
-    assertRejected(invalid, () -> KeyValidation.checkStartKey(TABLE, null, both, false));
-    assertRejected(invalid, () -> KeyValidation.checkStartKey(TABLE, INDEX, key(TEXT, BLOB), true));
-    assertRejected(
-        KeyValidation.SCHEMA_MISMATCH,
-        () -> KeyValidation.checkStartKey(TABLE, null, key(ONE, BLOB), false));
-    assertRejected(
-        invalid + ": " + KeyValidation.SCHEMA_MISMATCH,
-        () -> KeyValidation.checkStartKey(TABLE, null, key(ONE, BLOB), true));
+    assertDoesNotThrow(() -> KeyValidation.checkStartKey(TABLE, INDEX, both));
+    assertDoesNotThrow(() -> KeyValidation.checkStartKey(TABLE, null, key(TEXT, BLOB)));
+    assertRejected(invalid, () -> KeyValidation.checkStartKey(TABLE, null, both));
+    assertRejected(invalid, () -> KeyValidation.checkStartKey(TABLE, INDEX, key(TEXT, BLOB)));
+    assertRejected(invalid, () -> KeyValidation.checkStartKey(TABLE, null, key(ONE, BLOB)));
     assertRejected(
         invalid,
         () ->
             KeyValidation.checkStartKey(
-                TABLE, INDEX, Map.of("pk", TEXT, "sk", BLOB, "gpk", TEXT, "x", ONE), false));
+                TABLE, INDEX, Map.of("pk", TEXT, "sk", BLOB, "gpk", TEXT, "x", ONE)));
   }
 
   @Test

@@ -28,7 +28,7 @@ public record BatchGetItemOperation(DataPlane engine) implements Operation {
 
   @Override
   public Call parse(Caller caller, Json.Obj body) {
-    BatchGetItem request = BatchGetItem.from(body);
+    BatchGetItem request = BatchGetItem.from(body, this::bind);
     List<KeyLookup> lookups = request.tables().stream().map(this::bind).toList();
     return Call.of(
         lookups.stream().map(KeyLookup::table).toList(),

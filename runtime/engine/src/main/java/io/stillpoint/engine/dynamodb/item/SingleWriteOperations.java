@@ -15,6 +15,7 @@ import io.stillpoint.protocol.model.PutItem;
 import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.model.UpdateItem;
 import io.stillpoint.protocol.model.WriteOptions;
+import io.stillpoint.protocol.validation.NewerLayer;
 
 /** Maps the requests that write one item to their actions. */
 public record SingleWriteOperations(DataPlane engine) {
@@ -22,7 +23,7 @@ public record SingleWriteOperations(DataPlane engine) {
   public Call put(Caller caller, Json.Obj body) {
     PutItem request = PutItem.from(body);
     WriteOptions options = request.options();
-    Precondition precondition = bindCondition(engine.binder(options.attributes()), options);
+    Precondition precondition = bindOnlyCondition(body, options);
     PutAction action = new PutAction(StoredItem.of(request.item()), precondition);
     return new SingleWriteCall(engine, action, options);
   }
@@ -32,8 +33,10 @@ public record SingleWriteOperations(DataPlane engine) {
     UpdateItem request = UpdateItem.from(body);
     WriteOptions options = request.options();
     RequestExpressions binder = engine.binder(options.attributes());
-    UpdateProgram program = binder.update(request.updateExpression());
-    Precondition precondition = bindCondition(binder, options);
+    UpdateProgram program =
+        NewerLayer.UPDATE.validate(body, () -> binder.update(request.updateExpression()));
+    Precondition precondition =
+        NewerLayer.UPDATE.validate(body, () -> bindCondition(binder, options));
     if (program != null) {
       program.checkOwnSize();
     }
@@ -45,9 +48,14 @@ public record SingleWriteOperations(DataPlane engine) {
   public Call delete(Caller caller, Json.Obj body) {
     DeleteItem request = DeleteItem.from(body);
     WriteOptions options = request.options();
-    Precondition precondition = bindCondition(engine.binder(options.attributes()), options);
+    Precondition precondition = bindOnlyCondition(body, options);
     DeleteAction action = new DeleteAction(request.key(), precondition);
     return new SingleWriteCall(engine, action, options);
+  }
+
+  private Precondition bindOnlyCondition(Json.Obj body, WriteOptions options) {
+    return NewerLayer.PUT_OR_DELETE.validate(
+        body, () -> bindCondition(engine.binder(options.attributes()), options));
   }
 
   /** Binds the condition as the request's last expression, and rejects unused placeholders. */

@@ -37,7 +37,7 @@ public record TransactWriteItemsOperation(DataPlane engine) implements Operation
 
   @Override
   public Call parse(Caller caller, Json.Obj body) {
-    TransactWriteItems request = TransactWriteItems.from(body);
+    TransactWriteItems request = TransactWriteItems.from(body, this::bind);
     List<Transaction.Step> steps = new ArrayList<>();
     long payload = 0;
     for (TransactWriteItems.Action requested : request.actions()) {

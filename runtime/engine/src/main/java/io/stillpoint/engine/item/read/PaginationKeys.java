@@ -29,12 +29,12 @@ final class PaginationKeys {
    *     source's schema
    */
   static @Nullable EntryKey toEntryKey(
-      ReadSource source, @Nullable Map<String, AttributeValue> startKey, boolean isQuery) {
+      ReadSource source, @Nullable Map<String, AttributeValue> startKey) {
     if (startKey == null) {
       return null;
     }
     KeySchema base = source.table().definition().key();
-    KeyValidation.checkStartKey(base, source.isIndex() ? source.key() : null, startKey, !isQuery);
+    KeyValidation.checkStartKey(base, source.isIndex() ? source.key() : null, startKey);
     EntryKey key = ItemEntry.key(base, startKey);
     return source.isIndex() ? IndexEntry.key(source.requireIndex(), key, startKey) : key;
   }

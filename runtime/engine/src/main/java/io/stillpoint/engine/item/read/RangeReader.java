@@ -65,7 +65,7 @@ public final class RangeReader {
           ReadSource source = ReadSource.of(table, spec.indexName(), spec.consistent(), "Query");
           PaginationKeys.checkFirstAttribute(source, spec.startKey());
           KeyCondition condition = keys.forKey(source.key());
-          EntryKey start = PaginationKeys.toEntryKey(source, spec.startKey(), true);
+          EntryKey start = PaginationKeys.toEntryKey(source, spec.startKey());
           KeyRange range = queryRange(source, condition, start, descending);
           if (spec.projection() != null) {
             IndexKeys.requireScalarKeys(table.definition(), spec.projection().attributes());
@@ -134,7 +134,7 @@ public final class RangeReader {
     boolean marked = SegmentMarker.isMarked(startKey, segment);
     EntryKey start =
         PaginationKeys.toEntryKey(
-            source, marked ? SegmentMarker.strip(requireNonNull(startKey)) : startKey, false);
+            source, marked ? SegmentMarker.strip(requireNonNull(startKey)) : startKey);
     if (!marked
         && start != null
         && segment != null

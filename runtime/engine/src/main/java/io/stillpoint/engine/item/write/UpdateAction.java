@@ -13,7 +13,6 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.UpdateProgram;
 import io.stillpoint.protocol.expression.UpdateResult;
 import io.stillpoint.protocol.expression.Weighted;
-import io.stillpoint.protocol.json.JsonReader;
 import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.validation.KeyValidation;
 import java.util.Collection;
@@ -98,7 +97,7 @@ public record UpdateAction(
   private static void checkDepth(Collection<AttributeValue> values, int depth) {
     for (AttributeValue value : values) {
       if (depth > MAX_DEPTH) {
-        throw ServiceException.validation(JsonReader.TOO_DEEP);
+        throw ServiceException.validation("Nesting Levels have exceeded supported limits");
       }
       if (value instanceof AttributeValue.M map) {
         checkDepth(map.values().values(), depth + 1);
