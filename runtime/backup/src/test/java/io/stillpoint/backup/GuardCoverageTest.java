@@ -33,7 +33,7 @@ class GuardCoverageTest extends BackupFixture {
           "List(?!Tags).*",
           "Describe(Limits|Endpoints|Backup|Export|Import)",
           "CreateTable|ImportTable|DeleteBackup|RestoreTableFromBackup|Reset",
-          ".*(GlobalTable|AutoScaling|Bulk).*|(Enable|Disable|Update)Kinesis.*|PutResourcePolicy");
+          ".*(GlobalTable|AutoScaling|Bulk).*|(Enable|Disable|Update)Kinesis.*");
 
   /** Each operation ignores the members that it does not know. */
   private static final String MEMBERS =
@@ -45,7 +45,7 @@ class GuardCoverageTest extends BackupFixture {
       'TimeToLiveSpecification':{'Enabled':true,'AttributeName':'t'},
       'PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':true},
       'SourceTableName':'Music','TargetTableName':'Copy','UseLatestRestorableTime':true,
-      'BackupName':'test','S3Bucket':'files','ContributorInsightsAction':'DISABLE'
+      'BackupName':'test','S3Bucket':'files','ContributorInsightsAction':'DISABLE','Policy':'{}'
       """;
 
   private final AtomicBoolean consulted = new AtomicBoolean();

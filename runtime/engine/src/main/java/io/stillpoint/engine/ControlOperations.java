@@ -5,8 +5,10 @@ import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.authorization.Authorizer;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.AwsOnlyOperations;
+import io.stillpoint.engine.dynamodb.table.PolicyOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.dynamodb.table.TagOperations;
 import io.stillpoint.engine.dynamodb.table.TimeToLiveOperations;
@@ -41,14 +43,22 @@ final class ControlOperations {
     Bytes run(R request, CallContext context);
   }
 
-  static Map<String, Operation> of(TableOperations tables, AccountOperations account) {
+  static Map<String, Operation> of(
+      TableOperations tables, AccountOperations account, Authorizer authorizer) {
     Map<String, Operation> operations = new LinkedHashMap<>(tables.streams().byName());
+    PolicyOperations policies = new PolicyOperations(tables, authorizer);
+    operations.putAll(policies.byName());
     operations.put(
         "CreateTable",
-        operation(
-            CreateTable::from,
-            request -> Access.creation("CreateTable", request),
-            tables::createTable));
+        (caller, json) -> {
+          CreateTable request = CreateTable.from(json);
+          return Call.control(
+              Access.creation("CreateTable", request),
+              context -> {
+                policies.requireNoLockOut(caller, request);
+                return tables.createTable(request, context);
+              });
+        });
     operations.put(
         "DescribeTable",
         lookup(

@@ -153,7 +153,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
             tables,
             notices,
             () -> settings.current().home(),
-            ControlOperations.of(tableOperations, accountOperations),
+            ControlOperations.of(tableOperations, accountOperations, authorizer),
             TIMEOUT,
             clock,
             requestBudgets,

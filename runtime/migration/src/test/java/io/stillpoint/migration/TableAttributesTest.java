@@ -12,6 +12,7 @@ import io.stillpoint.engine.feature.TableLookup;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.format.table.AttachedPolicy;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.RestoreSummary;
@@ -67,6 +68,7 @@ class TableAttributesTest extends TablePathsFixture {
       beforeUpdate                   -       -    -        -      -    -     -
       billingMode                    kept    kept kept     kept   kept kept  kept
       changeLog.recoveryDays         -       -    late     -      late kept  late
+      changeLog.streams.policy       -       -    late     -      -    -     -
       changeLog.streams.shards       -       -    late     new    new  new   new
       changeLog.streams.tags         -       -    late     -      -    -     -
       changeLog.streams.viewType     -       -    late     late   late kept  late
@@ -87,6 +89,7 @@ class TableAttributesTest extends TablePathsFixture {
       migration                      -       -    -        -      -    -     -
       pausedTtl                      -       -    new      -      -    -     -
       recoveredFrom                  -       -    new      -      -    -     -
+      resourcePolicy                 -       -    kept     kept   kept kept  -
       restore                        new     new  new      -      -    -     -
       tableClass                     kept    kept kept     kept   kept kept  kept
       tags                           -       -    late     late   kept kept  kept
@@ -127,6 +130,9 @@ class TableAttributesTest extends TablePathsFixture {
   private static final String RECOVERY =
       "'PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':true,'RecoveryPeriodInDays':3}";
 
+  private static final String POLICY =
+      "{'Statement':[{'Effect':'Deny','Principal':'*','Action':'dynamodb:InjectError','Resource':'*'}]}";
+
   private static String sample(String billingMode, String capacity) {
     return """
     'BillingMode':'%s', %s, %s,
@@ -142,12 +148,14 @@ class TableAttributesTest extends TablePathsFixture {
     'SSESpecification':{'Enabled':true,'SSEType':'KMS','KMSMasterKeyId':'sample'},
     'StreamSpecification':{'StreamEnabled':true,'StreamViewType':'OLD_IMAGE'},
     'Tags':[{'Key':'team','Value':'shop'}],
-    'DeletionProtectionEnabled':true
+    'DeletionProtectionEnabled':true,
+    'ResourcePolicy':'%4$s'
     """
         .formatted(
             billingMode,
             capacity,
-            "'WarmThroughput':{'ReadUnitsPerSecond':20000,'WriteUnitsPerSecond':5000}");
+            "'WarmThroughput':{'ReadUnitsPerSecond':20000,'WriteUnitsPerSecond':5000}",
+            POLICY.replace("'", "\\'"));
   }
 
   /** Sets what no request of the sample can. */
@@ -159,7 +167,8 @@ class TableAttributesTest extends TablePathsFixture {
             stream.viewType(),
             null,
             stream.shards() + 1,
-            new TableTags(Map.of("a", "b")));
+            new TableTags(Map.of("a", "b")),
+            new AttachedPolicy(POLICY.replace('\'', '"'), 1));
     return table
         .withSwap(null, new TableLineage(0, 1, true))
         .with(ChangeLogSettings.SETTING, ChangeLogSettings.of(table).with(unusual))

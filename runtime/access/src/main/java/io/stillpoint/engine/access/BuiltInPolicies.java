@@ -4,10 +4,10 @@ import io.stillpoint.engine.policy.ConditionKeys;
 import io.stillpoint.engine.policy.IamArns;
 import io.stillpoint.engine.policy.Policy;
 import io.stillpoint.engine.policy.Principal;
-import io.stillpoint.engine.policy.RequestContext;
 import io.stillpoint.engine.request.Role;
 import io.stillpoint.protocol.json.JsonWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +40,8 @@ public final class BuiltInPolicies {
   private static final List<String> ACCOUNT_WIDE =
       List.of("List*", "DescribeLimits", "DescribeEndpoints");
 
+  private static final List<Policy> EVERYTHING = of(Role.ADMIN, List.of());
+
   private BuiltInPolicies() {}
 
   /**
@@ -63,11 +65,25 @@ public final class BuiltInPolicies {
     return List.of(Policy.parse(Policy.Kind.IDENTITY, role.toString(), json, "", ""));
   }
 
-  /** Returns a principal that has a built-in role, and no condition keys of its own. */
+  /** Returns a principal that has a built-in role but no access key. */
   public static Principal principal(
       String account, String name, Role role, List<String> tablePatterns) {
-    return new Principal(
-        name, IamArns.user(account, name), of(role, tablePatterns), RequestContext.EMPTY);
+    return keyless(account, name, IamArns.user(account, name), of(role, tablePatterns));
+  }
+
+  /** Returns an account's root, whom only a resource policy can deny anything. */
+  public static Principal root(String account, String name) {
+    return keyless(account, name, IamArns.root(account), EVERYTHING);
+  }
+
+  private static Principal keyless(String account, String name, String arn, List<Policy> policies) {
+    Map<String, List<String>> keys =
+        Map.of(
+            ConditionKeys.PRINCIPAL_ARN,
+            List.of(arn),
+            ConditionKeys.PRINCIPAL_ACCOUNT,
+            List.of(account));
+    return new Principal(name, arn, policies, key -> keys.getOrDefault(key, List.of()));
   }
 
   private static void allow(

@@ -58,11 +58,18 @@ final class KeyPrincipal {
     String arn = IamArns.user(key.account(), key.name());
     Map<String, List<String>> values =
         Map.of(
-            ConditionKeys.PRINCIPAL_ARN, List.of(arn),
-            ConditionKeys.PRINCIPAL_ACCOUNT, List.of(key.account()),
-            ConditionKeys.PRINCIPAL_TYPE, List.of("User"),
-            ConditionKeys.USER_ID, List.of(key.id()),
-            ConditionKeys.USER_NAME, List.of(key.name()));
+            ConditionKeys.PRINCIPAL_ARN,
+            List.of(arn),
+            ConditionKeys.PRINCIPAL_ACCOUNT,
+            List.of(key.account()),
+            ConditionKeys.PRINCIPAL_TYPE,
+            List.of("User"),
+            ConditionKeys.USER_ID,
+            List.of(key.id()),
+            ConditionKeys.USER_NAME,
+            List.of(key.name()),
+            ConditionKeys.KEY_ROLE_ARN,
+            role.map(DeclaredRole::arn).stream().toList());
     RequestContext identity = name -> values.getOrDefault(name, List.of());
     Map<String, String> roleTags = role.map(DeclaredRole::tags).orElse(Map.of());
     return new Principal(

@@ -98,4 +98,12 @@ public interface Items {
 
   /** Runs a DeleteTable request, which a table with deletion protection refuses. */
   void deleteTable(Sender sender, String table);
+
+  /**
+   * Runs a DeleteResourcePolicy request as the account's root, whom the policy cannot deny that.
+   *
+   * @param arn of a table or stream
+   * @return false if it had no policy
+   */
+  boolean deleteResourcePolicy(Sender sender, String arn);
 }

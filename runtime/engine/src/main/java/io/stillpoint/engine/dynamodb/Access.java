@@ -10,6 +10,7 @@ import io.stillpoint.protocol.model.TableRef;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -76,10 +77,16 @@ public record Access(
     return of(action, Kind.UNTAGGED, table, "");
   }
 
-  /** Returns the accesses of an action that creates a table, and perhaps tags it. */
+  /**
+   * Returns the accesses of an action that creates a table, and perhaps gives it tags or a policy.
+   */
   public static List<Access> creation(String action, CreateTable request) {
     Map<String, String> tags = request.tags();
-    return (tags.isEmpty() ? Stream.of(action) : Stream.of(action, "TagResource"))
+    return Stream.of(
+            action,
+            tags.isEmpty() ? null : "TagResource",
+            request.policy() == null ? null : "PutResourcePolicy")
+        .filter(Objects::nonNull)
         .map(each -> newTable(each, request.table()).withTags(tags, tags.keySet()))
         .toList();
   }
@@ -131,6 +138,11 @@ public record Access(
   public Access withTags(Map<String, String> tags, Collection<String> keys) {
     return with(RequestContext.ofTags(ConditionKeys.REQUEST_TAG, tags))
         .with(key -> key.equals(ConditionKeys.TAG_KEYS) ? List.copyOf(keys) : List.of());
+  }
+
+  /** Returns whether the resource can have tags and a policy: a table, an index or a stream. */
+  public boolean isInDefinition() {
+    return kind == Kind.TABLE || kind == Kind.STREAM;
   }
 
   /** Returns the stream that this accesses, or null. */

@@ -52,7 +52,8 @@ public interface Call {
   CompletionStage<Bytes> run(CallContext context);
 
   /**
-   * Returns a call that does not block. A server without access keys never asks for its accesses.
+   * Returns a call that does not block. A server without access keys asks for its accesses only if
+   * a table has a resource policy.
    */
   static Call of(List<TableRef> tables, Supplier<List<Access>> accesses, Body body) {
     return new Simple(tables, tables, accesses, false, body);

@@ -38,6 +38,15 @@ public record LocalClient(RequestHandler handler, Caller caller) {
             address));
   }
 
+  /** Like {@link #of}, for a client that acts as the account's root. */
+  public static LocalClient asRoot(
+      RequestHandler handler, String account, String sender, String address) {
+    return new LocalClient(
+        handler,
+        new Caller(
+            account, "localhost", BuiltInPolicies.root(account, "(" + sender + ")"), address));
+  }
+
   /** Begins the body of a request about a table. */
   public static JsonWriter request(String table) {
     return new JsonWriter().object().member("TableName", table);

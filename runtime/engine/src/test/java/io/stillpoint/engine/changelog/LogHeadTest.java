@@ -30,6 +30,6 @@ class LogHeadTest {
 
   private static StreamDefinition stream(Instant disabledAt) {
     return new StreamDefinition(
-        STREAM, StreamDefinition.ViewType.KEYS_ONLY, disabledAt, 1, TableTags.NONE);
+        STREAM, StreamDefinition.ViewType.KEYS_ONLY, disabledAt, 1, TableTags.NONE, null);
   }
 }

@@ -91,7 +91,7 @@ public record ChangeLogSettings(
   public ChangeLogSettings withNewStream(
       StreamDefinition.ViewType viewType, int shards, Instant now) {
     List<StreamDefinition> next = new ArrayList<>(streams);
-    next.add(new StreamDefinition(nextStreamId(now), viewType, null, shards, TableTags.NONE));
+    next.add(new StreamDefinition(nextStreamId(now), viewType, null, shards, TableTags.NONE, null));
     return new ChangeLogSettings(next, recoveryId, recoveryDays, floor, pins);
   }
 
@@ -112,7 +112,12 @@ public record ChangeLogSettings(
         model.enabledStream().stream()
             .map(old ->
                 new StreamDefinition(
-                    nextStreamId(now), old.viewType(), null, old.shards(), old.tags()))
+                    nextStreamId(now),
+                    old.viewType(),
+                    null,
+                    old.shards(),
+                    old.tags(),
+                    old.policy()))
             .toList();
     return new ChangeLogSettings(next, recoveryId, recoveryDays, floor, pins);
   }
@@ -124,7 +129,9 @@ public record ChangeLogSettings(
   public ChangeLogSettings withStreamDisabled(Instant now) {
     return enabledStream()
         .map(old ->
-            with(new StreamDefinition(old.id(), old.viewType(), now, old.shards(), old.tags())))
+            with(
+                new StreamDefinition(
+                    old.id(), old.viewType(), now, old.shards(), old.tags(), old.policy())))
         .orElse(this);
   }
 

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param shards the number of shards, which never changes because consumers' checkpoints depend on
  *     it
  * @param tags the stream's own tags
+ * @param policy the stream's own resource policy, or null
  */
 public record StreamDefinition(
-    long id, ViewType viewType, @Nullable Instant disabledAt, int shards, TableTags tags) {
+    long id,
+    ViewType viewType,
+    @Nullable Instant disabledAt,
+    int shards,
+    TableTags tags,
+    @Nullable AttachedPolicy policy) {
 
   /** How long records and disabled streams stay readable (Developer Guide, "DynamoDB Streams"). */
   public static final Duration RETENTION = Duration.ofHours(24);
@@ -62,22 +69,31 @@ public record StreamDefinition(
   }
 
   public StreamDefinition withTags(TableTags newTags) {
-    return new StreamDefinition(id, viewType, disabledAt, shards, newTags);
+    return new StreamDefinition(id, viewType, disabledAt, shards, newTags, policy);
+  }
+
+  public StreamDefinition withPolicy(@Nullable AttachedPolicy newPolicy) {
+    return new StreamDefinition(id, viewType, disabledAt, shards, tags, newPolicy);
   }
 
   AttributeValue encode() {
-    return new AttributeValue.M(
-        Map.of(
-            "id",
-            AttributeValue.n(id),
-            "viewType",
-            AttributeValue.s(viewType.name()),
-            "disabledAt",
-            AttributeValue.n(disabledAt == null ? 0 : disabledAt.toEpochMilli()),
-            "shards",
-            AttributeValue.n(shards),
-            "tags",
-            new AttributeValue.M(tags.encode())));
+    Map<String, AttributeValue> fields =
+        new HashMap<>(
+            Map.of(
+                "id",
+                AttributeValue.n(id),
+                "viewType",
+                AttributeValue.s(viewType.name()),
+                "disabledAt",
+                AttributeValue.n(disabledAt == null ? 0 : disabledAt.toEpochMilli()),
+                "shards",
+                AttributeValue.n(shards),
+                "tags",
+                new AttributeValue.M(tags.encode())));
+    if (policy != null) {
+      fields.put("policy", new AttributeValue.M(policy.encode()));
+    }
+    return new AttributeValue.M(fields);
   }
 
   static StreamDefinition decode(DocumentFields fields) {
@@ -87,6 +103,7 @@ public record StreamDefinition(
         ViewType.valueOf(fields.text("viewType")),
         disabledAt == 0 ? null : Instant.ofEpochMilli(disabledAt),
         Math.toIntExact(fields.number("shards")),
-        TableTags.decode(fields.map("tags")));
+        TableTags.decode(fields.map("tags")),
+        fields.has("policy") ? AttachedPolicy.decode(fields.map("policy")) : null);
   }
 }

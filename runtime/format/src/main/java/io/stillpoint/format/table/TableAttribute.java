@@ -27,6 +27,9 @@ public enum TableAttribute {
   /** A restore can override it, and a server can refuse it. */
   ENCRYPTION("encryption", DERIVE, DERIVE, DERIVE, DERIVE, DERIVE),
   TAGS("tags", SKIP, DEFER, DEFER, COPY, COPY),
+
+  /** A migration's source names AWS's principals, and in the end denies all writes. */
+  RESOURCE_POLICY("resourcePolicy", SKIP, COPY, COPY, COPY, SKIP),
   /** The log belongs to one table. The next two attributes begin a new one. */
   CHANGE_LOG("changeLog", SKIP, SKIP, SKIP, SKIP, SKIP),
   /** Deferred, so that the stream has every write of a client, and none of the load. */

@@ -19,11 +19,18 @@ import java.util.Map;
 public final class TableDocument {
   private static final int FORMAT = 8;
 
+  /**
+   * Format 8 with a resource policy. Version 0.2.0 passes over a setting that it does not know, and
+   * so would ignore a Deny. This number makes it refuse the table instead.
+   */
+  private static final int FORMAT_WITH_POLICY = 9;
+
   private TableDocument() {}
 
   public static Bytes encode(TableDefinition table) {
     Map<String, AttributeValue> item = new LinkedHashMap<>();
-    item.put("format", AttributeValue.n(FORMAT));
+    item.put(
+        "format", AttributeValue.n(AttachedPolicy.existsIn(table) ? FORMAT_WITH_POLICY : FORMAT));
     item.put("id", AttributeValue.s(table.id().toString()));
     item.put("account", AttributeValue.s(table.account()));
     item.put("name", AttributeValue.s(table.name()));
@@ -76,7 +83,10 @@ public final class TableDocument {
    */
   public static TableDefinition decode(Bytes document) {
     DocumentFields item = new DocumentFields(CanonicalJson.decodeItem(document));
-    UnsupportedFormatException.check("The table document", item.number("format"), FORMAT);
+    long format = item.number("format");
+    if (format != FORMAT) {
+      UnsupportedFormatException.check("The table document", format, FORMAT_WITH_POLICY);
+    }
     List<IndexDefinition> indexes = new ArrayList<>();
     for (AttributeValue index : item.list("indexes")) {
       indexes.add(index(DocumentFields.of(index)));

@@ -38,6 +38,12 @@ public final class ConditionKeys {
   /** Not in AWS: the name of the table that a resource, or an entry of a listing, belongs to. */
   public static final String TABLE_NAME = "stillpoint:tablename";
 
+  /**
+   * The ARN of an access key's role. No policy can test this key: it lets a resource policy's
+   * {@code Principal} name the role.
+   */
+  public static final String KEY_ROLE_ARN = "stillpoint:keyrolearn";
+
   // The name of a tag follows each of these.
   public static final String PRINCIPAL_TAG = "aws:principaltag/";
   public static final String RESOURCE_TAG = "aws:resourcetag/";

@@ -8,6 +8,12 @@ import java.util.function.Supplier;
 /** Collects what the author of an accepted policy should know. Not thread-safe. */
 final class Notes {
   private final List<String> sentences = new ArrayList<>();
+  private final boolean hasReader;
+
+  /** Creates the notes of a policy. If nobody would read them, no part is ever skipped. */
+  Notes(boolean hasReader) {
+    this.hasReader = hasReader;
+  }
 
   /**
    * Parses a part of a statement. If the part names something unknown, and the policy can only
@@ -20,7 +26,7 @@ final class Notes {
     try {
       return Optional.of(parser.get());
     } catch (InvalidPolicyException.UnknownName unknown) {
-      if (effect == Effect.DENY || negated) {
+      if (effect == Effect.DENY || negated || !hasReader) {
         throw unknown;
       }
       sentences.add(unknown.note);

@@ -14,7 +14,10 @@ public final class Policy {
   public enum Kind {
     IDENTITY,
     SESSION,
-    TRUST
+    TRUST,
+
+    /** Of a table or stream, whose ARN is the policy's name. */
+    RESOURCE
   }
 
   private final Kind kind;
@@ -49,7 +52,31 @@ public final class Policy {
    * @throws InvalidPolicyException if it cannot be evaluated in this account and region
    */
   public static Policy parse(Kind kind, String name, String json, String account, String region) {
-    return new PolicyParser(kind, name, json, new LocalResources(account, region)).parse();
+    return new PolicyParser(kind, name, json, new LocalResources(account, region), new Notes(true))
+        .parse();
+  }
+
+  /**
+   * Checks a new resource policy. Unlike {@link #parse}, skips no unknown part, because the API has
+   * no way to show a note.
+   *
+   * @param arn that of its table or stream
+   * @return the JSON in the form in which DynamoDB stores it
+   * @throws InvalidPolicyException if any part cannot be evaluated for this resource
+   */
+  public static String normalizeForResource(String arn, String json) {
+    ArnPattern.Segments owner = ArnPattern.Segments.of(arn);
+    LocalResources local = new LocalResources(owner.account(), owner.region());
+    List<Decision.Source> ignored =
+        new PolicyParser(Kind.RESOURCE, arn, json, local, new Notes(false)).parse().ignored;
+    if (!ignored.isEmpty()) {
+      throw new InvalidPolicyException(
+          arn,
+          "Statement[" + (ignored.getFirst().number() - 1) + "]",
+          "it has no action of DynamoDB",
+          "Remove it");
+    }
+    return NormalForm.of(json);
   }
 
   /**
@@ -139,7 +166,7 @@ public final class Policy {
                     && statement.matches(callerArns, request));
   }
 
-  /** Says why each statement of an identity or session policy matches a request or not. */
+  /** Says why each statement of any but a trust policy matches a request or not. */
   List<StatementResult> explain(Function<Statement, StatementResult> explainer) {
     return statements.stream()
         .map(statement ->

@@ -28,7 +28,21 @@ final class PolicyParser {
       List.of("Sid", "Effect", "Action", "NotAction", "Resource", "NotResource", "Condition");
   private static final List<String> TRUST_ELEMENTS =
       List.of("Sid", "Effect", "Action", "NotAction", "Principal", "Condition");
-  private static final Pattern SID = Pattern.compile("[ -~]{0,256}");
+
+  /** In the order in which DynamoDB returns them. */
+  static final List<String> RESOURCE_ELEMENTS =
+      List.of(
+          "Sid",
+          "Effect",
+          "Principal",
+          "Action",
+          "NotAction",
+          "Resource",
+          "NotResource",
+          "Condition");
+
+  private static final Pattern SID = Pattern.compile("[ -~]*");
+  private static final int MAX_SID_LENGTH = 256;
 
   private static final int MAX_SESSION_SEARCHES = 8;
 
@@ -37,9 +51,11 @@ final class PolicyParser {
   private final Element document;
   private final boolean hasVariables;
   private final Set<String> usedKeys = new HashSet<>();
-  private final Notes notes = new Notes();
+  private final Notes notes;
 
-  PolicyParser(Policy.Kind kind, String name, String json, LocalResources local) {
+  /** Creates a parser. The name of a resource policy is the ARN of its table or stream. */
+  PolicyParser(Policy.Kind kind, String name, String json, LocalResources local, Notes notes) {
+    this.notes = notes;
     this.kind = kind;
     this.local = local;
     document = read(name, json);
@@ -77,8 +93,13 @@ final class PolicyParser {
     List<Decision.Source> ignored = new ArrayList<>();
     int number = 1;
     for (Element statement : document.require("Statement").list()) {
-      statement.allowOnly(kind == Policy.Kind.TRUST ? TRUST_ELEMENTS : ELEMENTS);
-      String sid = statement.find("Sid").map(PolicyParser::parseSid).orElse("");
+      statement.allowOnly(
+          switch (kind) {
+            case IDENTITY, SESSION -> ELEMENTS;
+            case TRUST -> TRUST_ELEMENTS;
+            case RESOURCE -> RESOURCE_ELEMENTS;
+          });
+      String sid = statement.find("Sid").map(this::parseSid).orElse("");
       Decision.Source source = new Decision.Source(kind, document.policy(), number++, sid);
       Effect effect = parseEffect(statement.require("Effect"));
       Set<String> actions = Actions.parse(statement, effect, notes);
@@ -87,16 +108,21 @@ final class PolicyParser {
       } else {
         List<Condition> conditions = parseConditions(statement, effect);
         Target target =
-            kind == Policy.Kind.TRUST
-                ? new TrustParser(local.account(), effect, actions, conditions)
-                    .parse(statement.require("Principal"))
-                : parseResources(statement, effect);
+            switch (kind) {
+              case IDENTITY, SESSION -> parseResources(statement, effect);
+              case TRUST ->
+                  new TrustParser(local.account(), effect, actions, conditions)
+                      .parse(statement.require("Principal"));
+              case RESOURCE ->
+                  new Target.Both(
+                      parsePrincipals(statement, effect), parseResources(statement, effect));
+            };
         Set<String> covered =
             effect == Effect.ALLOW ? Actions.grantable(actions, conditions) : actions;
         statements.add(new Statement(source, effect, covered, target, conditions));
       }
     }
-    if (kind == Policy.Kind.SESSION) {
+    if (kind == Policy.Kind.SESSION || kind == Policy.Kind.RESOURCE) {
       limitSearches(statements);
     }
     return new Policy(
@@ -118,13 +144,19 @@ final class PolicyParser {
     }
   }
 
-  /** A Sid reaches the audit trail and terminals. */
-  private static String parseSid(Element sid) {
-    if (!SID.matcher(sid.text()).matches()) {
+  /** A Sid reaches the audit trail and terminals. DynamoDB accepts any length, so we cut it. */
+  private String parseSid(Element sid) {
+    boolean tooLong = sid.text().length() > MAX_SID_LENGTH;
+    if (!SID.matcher(sid.text()).matches() || (tooLong && kind != Policy.Kind.RESOURCE)) {
       throw sid.refuse(
           "the Sid is too long or not printable ASCII", "Use up to 256 letters and digits");
     }
-    return sid.text();
+    return tooLong ? sid.text().substring(0, MAX_SID_LENGTH) : sid.text();
+  }
+
+  private Target.Principals parsePrincipals(Element statement, Effect effect) {
+    return new ResourcePolicyParser(document.policy())
+        .parsePrincipals(statement.require("Principal"), effect);
   }
 
   private static Effect parseEffect(Element effect) {
@@ -136,6 +168,10 @@ final class PolicyParser {
   }
 
   private List<Condition> parseConditions(Element statement, Effect effect) {
+    if (kind == Policy.Kind.RESOURCE && parsePrincipals(statement, effect).arns().isEmpty()) {
+      // The statement matches nobody here. Its conditions often test keys that only AWS has.
+      return List.of();
+    }
     ConditionParser parser = new ConditionParser(effect, local, notes, this::parseTemplate);
     List<Condition> conditions = statement.find("Condition").map(parser::parse).orElse(List.of());
     conditions.forEach(condition -> usedKeys.add(condition.key()));
@@ -147,7 +183,9 @@ final class PolicyParser {
     boolean negated = statement.hasNotForm("Resource");
     List<Operand<String>> patterns = new ArrayList<>();
     for (Element resource : statement.require(negated ? "NotResource" : "Resource").list()) {
-      notes.skipIfHarmless(effect, negated, () -> parseResource(resource)).ifPresent(patterns::add);
+      notes
+          .skipIfHarmless(effect, negated, () -> parseResource(resource, negated))
+          .ifPresent(patterns::add);
       if (effect == Effect.DENY && !negated) {
         ServiceNames.requireDeniable(statement, resource);
       }
@@ -155,8 +193,11 @@ final class PolicyParser {
     return new Target.Resources(Operand.anyOf(patterns), negated);
   }
 
-  private Operand<String> parseResource(Element resource) {
+  private Operand<String> parseResource(Element resource, boolean negated) {
     local.check(resource);
+    if (kind == Policy.Kind.RESOURCE && !negated) {
+      new ResourcePolicyParser(document.policy()).requireOwn(resource);
+    }
     return parseTemplate(resource).asPattern(ArnPattern::compile);
   }
 

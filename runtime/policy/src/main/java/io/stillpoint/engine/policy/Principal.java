@@ -1,16 +1,18 @@
 package io.stillpoint.engine.policy;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * An authenticated access key or session. Immutable.
  *
  * @param name for logs and the audit trail: a key's name, or {@code ROLE/SESSION}
  * @param arn as GetCallerIdentity and errors show it
- * @param policies one identity policy must allow a request, and so must a session policy if there
- *     is any. None may deny it
+ * @param policies one identity or resource policy must allow a request, and so must a session
+ *     policy if there is any. None may deny it
  * @param context the keys that describe the principal, such as its tags
  */
 public record Principal(String name, String arn, List<Policy> policies, RequestContext context) {
@@ -25,18 +27,41 @@ public record Principal(String name, String arn, List<Policy> policies, RequestC
     AccessRequest complete = complete(request);
     boolean narrowed = false;
     for (Policy policy : policies) {
-      Decision.Source denial = policy.findMatch(Effect.DENY, List.of(), complete);
+      Decision.Source denial = policy.findMatch(Effect.DENY, arnsFor(policy), complete);
       if (denial != null) {
         return new Decision.ExplicitDeny(denial);
       }
       narrowed |= policy.kind() == Policy.Kind.SESSION;
     }
-    Decision identity = findAllow(Policy.Kind.IDENTITY, complete);
-    if (!identity.isAllowed() || !narrowed) {
-      return identity;
+    Decision grant = findAllow(Policy.Kind.IDENTITY, complete);
+    if (!grant.isAllowed()
+        && findAllow(Policy.Kind.RESOURCE, complete) instanceof Decision.Allowed byResource) {
+      grant = byResource;
+    }
+    if (!grant.isAllowed() || !narrowed) {
+      return grant;
     }
     Decision session = findAllow(Policy.Kind.SESSION, complete);
-    return session.isAllowed() ? identity : session;
+    return session.isAllowed() ? grant : session;
+  }
+
+  /** Returns this principal for the requests on a resource that has a policy. */
+  public Principal under(Policy resourcePolicy) {
+    return new Principal(
+        name, arn, Stream.concat(policies.stream(), Stream.of(resourcePolicy)).toList(), context);
+  }
+
+  /** Only a resource policy names principals. */
+  private List<String> arnsFor(Policy policy) {
+    return policy.kind() == Policy.Kind.RESOURCE ? arns() : List.of();
+  }
+
+  /** Returns its own ARN, and that of its role. */
+  private List<String> arns() {
+    List<String> arns = new ArrayList<>(context.values(ConditionKeys.PRINCIPAL_ARN));
+    arns.addAll(context.values(ConditionKeys.KEY_ROLE_ARN));
+    arns.add(arn);
+    return arns;
   }
 
   public boolean hasSessionPolicy() {
@@ -53,7 +78,8 @@ public record Principal(String name, String arn, List<Policy> policies, RequestC
    * decided all other conditions, so that 50 alternatives do not compare 2,000 attributes 50 times.
    */
   public Principal forOtherPartitionsOf(AccessRequest request) {
-    return rewrite(each -> each.forOtherPartitionsOf(complete(request)));
+    List<String> arns = arns();
+    return rewrite(each -> each.forOtherPartitionsOf(arns, complete(request)));
   }
 
   private Principal rewrite(Function<Statement, Optional<Statement>> rule) {
@@ -68,7 +94,7 @@ public record Principal(String name, String arn, List<Policy> policies, RequestC
 
   /** Says why each statement matches a request or not, except those for other services. */
   public List<StatementResult> explain(AccessRequest request) {
-    return explainEach(statement -> statement.explain(List.of(), complete(request)));
+    return explainEach(statement -> statement.explain(arns(), complete(request)));
   }
 
   /** Like {@link #explain}, by the rules of {@link #evaluateForAllTables}. */
@@ -88,7 +114,7 @@ public record Principal(String name, String arn, List<Policy> policies, RequestC
   private Decision findAllow(Policy.Kind kind, AccessRequest request) {
     for (Policy policy : policies) {
       Decision.Source grant =
-          policy.kind() == kind ? policy.findMatch(Effect.ALLOW, List.of(), request) : null;
+          policy.kind() == kind ? policy.findMatch(Effect.ALLOW, arnsFor(policy), request) : null;
       if (grant != null) {
         return new Decision.Allowed(grant);
       }

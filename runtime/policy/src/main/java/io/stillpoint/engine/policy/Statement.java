@@ -25,9 +25,9 @@ record Statement(
   }
 
   /** Keeps only the conditions on partition keys, or returns empty if the rest does not match. */
-  Optional<Statement> forOtherPartitionsOf(AccessRequest request) {
+  Optional<Statement> forOtherPartitionsOf(List<String> callerArns, AccessRequest request) {
     Predicate<Condition> onPartition = each -> ConditionKeys.isPartition(each.key());
-    return withOnly(onPartition.negate()).matches(List.of(), request)
+    return withOnly(onPartition.negate()).matches(callerArns, request)
         ? Optional.of(withOnly(onPartition))
         : Optional.empty();
   }
@@ -42,10 +42,7 @@ record Statement(
       return mismatch("the action does not match");
     }
     if (!target.matches(callerArns, request)) {
-      return mismatch(
-          target instanceof Target.Principals
-              ? "the principal does not match"
-              : "the resource does not match");
+      return mismatch("the " + target.mismatch(callerArns, request) + " does not match");
     }
     Condition failed = findFailure(request.context());
     if (failed != null) {

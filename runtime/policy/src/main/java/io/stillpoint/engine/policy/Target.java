@@ -4,9 +4,25 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The resources of a statement or, in a trust policy, its principals. */
+/** The resources of a statement, its principals in a trust policy, or both in a resource policy. */
 sealed interface Target {
   boolean matches(List<String> callerArns, AccessRequest request);
+
+  /** Names the element that keeps a request from matching. */
+  default String mismatch(List<String> callerArns, AccessRequest request) {
+    return switch (this) {
+      case Resources _ -> "resource";
+      case Principals _ -> "principal";
+      case Both both -> both.principals().matches(callerArns, request) ? "resource" : "principal";
+    };
+  }
+
+  record Both(Principals principals, Target resources) implements Target {
+    @Override
+    public boolean matches(List<String> callerArns, AccessRequest request) {
+      return resources.matches(callerArns, request) && principals.matches(callerArns, request);
+    }
+  }
 
   record Resources(Operand<String> patterns, boolean negated) implements Target {
     @Override
@@ -16,7 +32,7 @@ sealed interface Target {
   }
 
   /**
-   * The principals that a trust policy names.
+   * The principals that a trust policy or resource policy names.
    *
    * @param arns may include an account's root, or {@code *} for everyone
    */

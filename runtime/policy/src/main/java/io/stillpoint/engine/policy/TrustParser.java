@@ -70,13 +70,20 @@ record TrustParser(String account, Effect effect, Set<String> actions, List<Cond
     if (text.equals("*") && effect == Effect.DENY) {
       return text;
     }
+    String arn = parseArn(name, account);
+    requireOwnAccount(ArnPattern.Segments.of(arn).account(), name);
+    return arn;
+  }
+
+  /** Returns the ARN of a principal of any account. The given account appears in the remedy. */
+  static String parseArn(Element name, String account) {
+    String text = name.text();
     String arn = text.matches("\\d+") ? IamArns.root(text) : PATH.matcher(text).replaceFirst("");
     if (!AWS.matcher(arn).matches()) {
       throw name.refuse(
           "the principal " + text + " is not supported",
           "Write arn:aws:iam::" + account + ": and then user/KEY, role/ROLE or root");
     }
-    requireOwnAccount(ArnPattern.Segments.of(arn).account(), name);
     return arn;
   }
 

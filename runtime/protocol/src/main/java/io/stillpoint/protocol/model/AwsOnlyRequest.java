@@ -2,7 +2,6 @@ package io.stillpoint.protocol.model;
 
 import static io.stillpoint.protocol.validation.Shape.string;
 
-import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.Shape;
@@ -13,13 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param indexName null if absent
  * @param action the ContributorInsightsAction, or null
- * @param expectedRevision the ExpectedRevisionId of a resource policy, or null
  */
-public record AwsOnlyRequest(
-    TableRef table,
-    @Nullable String indexName,
-    @Nullable String action,
-    @Nullable String expectedRevision) {
+public record AwsOnlyRequest(TableRef table, @Nullable String indexName, @Nullable String action) {
   private static final Shape.Struct LIST_SHAPE =
       Shape.struct(
           "ListInput",
@@ -50,16 +44,8 @@ public record AwsOnlyRequest(
                 string("ContributorInsightsAction", Constraint.oneOf("ENABLE", "DISABLE")),
                 string(
                     "ContributorInsightsMode",
-                    Constraint.oneOf("ACCESSED_AND_THROTTLED_KEYS", "THROTTLED_KEYS")),
-                string("ExpectedRevisionId", Constraint.minLength(1), Constraint.maxLength(255))));
-    if (tableMember.equals("ResourceArn") && !input.requiredText(tableMember).startsWith("arn:")) {
-      throw ServiceException.invalidParameter(
-          "ARNs must start with 'arn:': " + input.text(tableMember));
-    }
+                    Constraint.oneOf("ACCESSED_AND_THROTTLED_KEYS", "THROTTLED_KEYS"))));
     return new AwsOnlyRequest(
-        input.table(tableMember),
-        input.text("IndexName"),
-        input.text("ContributorInsightsAction"),
-        input.text("ExpectedRevisionId"));
+        input.table(tableMember), input.text("IndexName"), input.text("ContributorInsightsAction"));
   }
 }

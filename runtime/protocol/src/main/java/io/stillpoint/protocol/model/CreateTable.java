@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param tags by key; not yet checked against the limits per table
  * @param indexes the local, the global and then the vector indexes, each in request order
  * @param stream null if the request has no StreamSpecification
+ * @param policy the ResourcePolicy, which is not parsed yet; null if absent
  */
 public record CreateTable(
     TableRef table,
@@ -34,7 +35,8 @@ public record CreateTable(
     Map<String, String> tags,
     boolean deletionProtection,
     List<NewIndex> indexes,
-    @Nullable StreamSpecification stream) {
+    @Nullable StreamSpecification stream,
+    @Nullable String policy) {
   private static final int MAX_LOCAL_INDEXES = 5;
   private static final int MAX_GLOBAL_INDEXES = 20;
 
@@ -59,7 +61,8 @@ public record CreateTable(
           TableShapes.DELETION_PROTECTION,
           TableShapes.ON_DEMAND,
           TableShapes.WARM,
-          Shape.member("Tags", TagChange.TAGS));
+          Shape.member("Tags", TagChange.TAGS),
+          Shape.string("ResourcePolicy"));
 
   /**
    * Validates and decodes a request body.
@@ -106,13 +109,13 @@ public record CreateTable(
         TagChange.tags(input),
         input.bool("DeletionProtectionEnabled", false),
         indexes,
-        StreamSpecification.from(input, true));
+        StreamSpecification.from(input, true),
+        PolicyRequest.document(input, "ResourcePolicy"));
   }
 
   private static void rejectUnsupported(Input input) {
 
-    Parameters.rejectIfPresent(
-        input, "ResourcePolicy", "GlobalTableSourceArn", "GlobalTableSettingsReplicationMode");
+    Parameters.rejectIfPresent(input, "GlobalTableSourceArn", "GlobalTableSettingsReplicationMode");
   }
 
   private static Throughput throughput(Input input, BillingMode billing) {

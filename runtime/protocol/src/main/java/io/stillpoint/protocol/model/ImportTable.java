@@ -46,6 +46,7 @@ public record ImportTable(
             ? CreateTable.from(parameters)
             : null;
     Input input = Input.validate(request, SHAPE);
+    Parameters.rejectIfPresent(input.requiredStruct("TableCreationParameters"), "ResourcePolicy");
     Input source = input.requiredStruct("S3BucketSource");
     ImportFormat format = ImportFormat.from(request);
     if (format.type() != FileFormat.CSV && input.has("InputFormatOptions")) {

@@ -59,6 +59,7 @@ public final class AccessDeniedException extends ServiceException {
       case IDENTITY -> "identity-based policy";
       case SESSION -> "session policy";
       case TRUST -> "role trust policy";
+      case RESOURCE -> "resource-based policy";
     };
   }
 }

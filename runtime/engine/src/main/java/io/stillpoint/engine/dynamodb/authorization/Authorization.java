@@ -16,7 +16,4 @@ import org.jspecify.annotations.Nullable;
  *     the call uses; does not block
  */
 public record Authorization(
-    @Nullable Consumer<Deadline> byLatest, Supplier<Consumer<TableDefinition>> guard) {
-  /** Nothing remains: no table's definition can change the decision. */
-  static final Authorization COMPLETE = new Authorization(null, () -> table -> {});
-}
+    @Nullable Consumer<Deadline> byLatest, Supplier<Consumer<TableDefinition>> guard) {}

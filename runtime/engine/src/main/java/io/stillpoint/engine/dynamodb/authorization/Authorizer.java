@@ -3,16 +3,20 @@ package io.stillpoint.engine.dynamodb.authorization;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.access.BuiltInPolicies;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.CallPart;
+import io.stillpoint.engine.policy.Policy;
 import io.stillpoint.engine.request.Caller;
+import io.stillpoint.format.table.AttachedPolicy;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.model.TableRef;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,14 +32,15 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a caller may run a call (IAM-2). Every request passes here before it is admitted.
  * Thread-safe.
  *
- * <p>A decision for which no policy asks about keys or tags is final. Any other holds for one table
- * definition, and is made again if the request comes to use another.
+ * <p>A decision holds for one table definition. It is made again if the request comes to use
+ * another, and either that has a resource policy, or the caller's policies ask about keys or tags.
  */
 public final class Authorizer {
   private final TableDirectory tables;
   private final DefinitionFinder finder;
   private final InstantSource clock;
   private final Supplier<String> region;
+  private final ResourcePolicies resourcePolicies = new ResourcePolicies();
 
   public Authorizer(
       TableDirectory tables,
@@ -49,17 +54,22 @@ public final class Authorizer {
   }
 
   /**
-   * An access whose decision depends on its table's definition.
+   * An access that the guard may have to decide again.
    *
-   * @param allowedFor the cached definition if that allows the access; null if the latest must
-   *     decide
+   * @param allowedFor the cached definition if that allows the access, or else null
+   * @param usedDefinition false if only a resource policy could change the decision
    */
-  private record Dependent(Access access, @Nullable TableDefinition allowedFor) {
+  private record Guarded(
+      Access access, @Nullable TableDefinition allowedFor, boolean usedDefinition) {
+    boolean isUndecided() {
+      return usedDefinition && allowedFor == null;
+    }
+
     @SuppressWarnings("ReferenceEquality") // An equal copy only costs another evaluation.
-    void requireFor(TableDefinition table, GlobalContext global) {
-      if (table != allowedFor && Evaluation.concerns(access, table)) {
-        new Evaluation(global, access, table).require();
-      }
+    boolean isOpenFor(TableDefinition table, boolean hasPolicy) {
+      return (usedDefinition || hasPolicy)
+          && table != allowedFor
+          && Evaluation.concerns(access, table);
     }
 
     boolean mayRun() {
@@ -74,35 +84,88 @@ public final class Authorizer {
    *     belongs to a {@link CallPart}
    */
   public Authorization check(Caller caller, Call call) {
-    if (caller.principal() == null) {
-      // The server has no access keys.
-      return Authorization.COMPLETE;
+    if (caller.principal() == null && !hasCachedPolicy(caller.account(), call)) {
+      // The server has no access keys, so only a policy that is not cached yet can deny the call.
+      return new Authorization(null, () -> table -> requireOfRoot(caller, call, table));
     }
-    GlobalContext global = new GlobalContext(caller, clock.instant(), region.get());
-    List<Dependent> dependents = new ArrayList<>();
+    GlobalContext global = contextOf(caller);
+    List<Guarded> guarded = new ArrayList<>();
     for (Access access : accessesOf(call)) {
       TableDefinition cached = cached(caller.account(), call, access);
-      Evaluation evaluation = new Evaluation(global, access, cached);
+      Evaluation evaluation = evaluation(global, access, cached);
       try {
         evaluation.require();
-        if (evaluation.neededDefinition()) {
-          dependents.add(new Dependent(access, cached));
-        }
+        guarded.add(new Guarded(access, cached, evaluation.neededDefinition()));
       } catch (ServiceException refusal) {
         if (evaluation.neededDefinition()) {
-          dependents.add(new Dependent(access, null));
+          guarded.add(new Guarded(access, null, true));
         } else {
           denyPartOrThrow(refusal);
         }
       }
     }
-    return dependents.isEmpty() ? Authorization.COMPLETE : bind(global, call, dependents);
+    return bind(global, call, guarded);
+  }
+
+  private boolean hasCachedPolicy(String account, Call call) {
+    for (TableRef ref : call.tables()) {
+      TableHandle table = tables.cached(account, ref.name());
+      if (table != null && AttachedPolicy.existsIn(table.definition())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void requireOfRoot(Caller unsigned, Call call, TableDefinition table) {
+    if (AttachedPolicy.existsIn(table)) {
+      GlobalContext global = contextOf(unsigned);
+      for (Access access : accessesOf(call)) {
+        if (Evaluation.concerns(access, table)) {
+          evaluation(global, access, table).require();
+        }
+      }
+    }
+  }
+
+  /**
+   * Refuses a definition whose new resource policy would keep the caller from replacing it.
+   *
+   * @param put the access of a PutResourcePolicy request on that resource
+   */
+  public void requireNoLockOut(Caller caller, Access put, TableDefinition proposed) {
+    if (!evaluation(contextOf(caller), put, proposed).decide().decision().isAllowed()) {
+      throw new ServiceException(
+          ErrorType.ACCESS_DENIED,
+          "The new resource policy will not allow you to update the resource policy in the future.");
+    }
+  }
+
+  /** On a server without keys, every client acts as its account's root. */
+  private GlobalContext contextOf(Caller caller) {
+    String account = caller.account();
+    return new GlobalContext(
+        caller.principal() == null
+            ? caller.authenticatedAs(account, BuiltInPolicies.root(account, ""))
+            : caller,
+        clock.instant(),
+        region.get());
+  }
+
+  private Evaluation evaluation(
+      GlobalContext global, Access access, @Nullable TableDefinition table) {
+    Policy policy =
+        table == null
+            ? null
+            : resourcePolicies.governing(access, table, global.region()).orElse(null);
+    return new Evaluation(global, access, table, policy);
   }
 
   /** Decides each access of an authenticated caller by the latest definitions. Blocks. */
   public List<Verdict> explain(Caller caller, Call call, Deadline deadline) {
-    GlobalContext global = new GlobalContext(caller, clock.instant(), region.get());
-    return withLatest(global, call, accessesOf(call), deadline).map(Evaluation::decide).toList();
+    return withLatest(contextOf(caller), call, accessesOf(call), deadline)
+        .map(Evaluation::decide)
+        .toList();
   }
 
   private static List<Access> accessesOf(Call call) {
@@ -133,15 +196,23 @@ public final class Authorizer {
    * Guards the parts that are not denied by now. The guard cannot tell which part has resolved a
    * table, so it always throws, and goes on checking a part that it has denied.
    */
-  private static Consumer<TableDefinition> guard(GlobalContext global, List<Dependent> dependents) {
-    List<Dependent> running = dependents.stream().filter(Dependent::mayRun).toList();
-    return table -> running.forEach(each -> each.requireFor(table, global));
+  private Consumer<TableDefinition> guard(GlobalContext global, List<Guarded> guarded) {
+    List<Guarded> running = new ArrayList<>(guarded);
+    running.removeIf(each -> !each.mayRun());
+    return table -> {
+      boolean hasPolicy = AttachedPolicy.existsIn(table);
+      for (Guarded each : running) {
+        if (each.isOpenFor(table, hasPolicy)) {
+          evaluation(global, each.access(), table).require();
+        }
+      }
+    };
   }
 
-  private Authorization bind(GlobalContext global, Call call, List<Dependent> dependents) {
+  private Authorization bind(GlobalContext global, Call call, List<Guarded> guarded) {
     List<Access> undecided = new ArrayList<>();
-    for (Dependent each : dependents) {
-      if (each.allowedFor() == null) {
+    for (Guarded each : guarded) {
+      if (each.isUndecided()) {
         undecided.add(each.access());
       }
     }
@@ -151,7 +222,7 @@ public final class Authorizer {
             : deadline ->
                 withLatest(global, call, undecided, deadline)
                     .forEach(Authorizer::requireOrDenyPart),
-        () -> guard(global, dependents));
+        () -> guard(global, guarded));
   }
 
   private @Nullable TableDefinition cached(String account, Call call, Access access) {
@@ -178,7 +249,7 @@ public final class Authorizer {
                   ? Optional.empty()
                   : read.computeIfAbsent(
                       access.table().name(), name -> latest(call, access, context));
-          return new Evaluation(global, access, table.orElse(null));
+          return evaluation(global, access, table.orElse(null));
         });
   }
 

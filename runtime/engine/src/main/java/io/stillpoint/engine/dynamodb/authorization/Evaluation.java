@@ -6,14 +6,15 @@ import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.policy.AccessRequest;
 import io.stillpoint.engine.policy.ConditionKeys;
 import io.stillpoint.engine.policy.Decision;
+import io.stillpoint.engine.policy.IamArns;
 import io.stillpoint.engine.policy.Policy;
 import io.stillpoint.engine.policy.Principal;
 import io.stillpoint.engine.policy.RequestContext;
 import io.stillpoint.engine.request.Caller;
-import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableTags;
+import io.stillpoint.protocol.model.PolicyRequest;
 import io.stillpoint.protocol.model.StreamRef;
 import java.util.List;
 import java.util.Optional;
@@ -29,15 +30,37 @@ final class Evaluation implements RequestContext {
   private final GlobalContext global;
   private final Access access;
   private final @Nullable TableDefinition table;
+  private final Principal principal;
   private List<RequestContext> alternatives = List.of();
   private int current;
   private boolean neededDefinition;
 
-  /** Creates an evaluation. The table is null if it is missing or has not been looked up. */
-  Evaluation(GlobalContext global, Access access, @Nullable TableDefinition table) {
+  /**
+   * Creates an evaluation.
+   *
+   * @param table null if it is missing or has not been looked up
+   * @param resourcePolicy the one in that definition that governs the access, or null
+   */
+  Evaluation(
+      GlobalContext global,
+      Access access,
+      @Nullable TableDefinition table,
+      @Nullable Policy resourcePolicy) {
     this.global = global;
     this.access = access;
     this.table = table;
+    Principal caller = requireNonNull(global.caller().principal());
+    neededDefinition = resourcePolicy != null;
+    principal =
+        resourcePolicy == null || isRootsWayBack(caller) ? caller : caller.under(resourcePolicy);
+  }
+
+  /**
+   * No resource policy can keep the root from deleting it (API Reference, "DeleteResourcePolicy").
+   */
+  private boolean isRootsWayBack(Principal caller) {
+    return access.action().equals(PolicyRequest.DELETE)
+        && caller.arn().equals(IamArns.root(global.caller().account()));
   }
 
   /** Returns whether a definition has the table or stream of an access. */
@@ -49,9 +72,9 @@ final class Evaluation implements RequestContext {
 
   /** Returns the verdict on the first alternative that is denied, or else on the last. */
   Verdict decide() {
-    Verdict verdict = decideCurrent(principal());
+    Verdict verdict = decideCurrent(principal);
     if (alternatives.size() > 1) {
-      Principal remaining = principal().forOtherPartitionsOf(verdict.request());
+      Principal remaining = principal.forOtherPartitionsOf(verdict.request());
       while (verdict.decision().isAllowed() && current + 1 < alternatives.size()) {
         current++;
         verdict = decideCurrent(remaining);
@@ -60,37 +83,38 @@ final class Evaluation implements RequestContext {
     return verdict;
   }
 
-  private Verdict decideCurrent(Principal principal) {
+  private Verdict decideCurrent(Principal deciding) {
     Caller caller = global.caller();
     AccessRequest request =
         new AccessRequest(
             SERVICE + access.action(), access.arn(global.region(), caller.account()), this);
     if (access.table() != null && !access.table().belongsTo(caller.account())) {
-      return new Verdict(access, request, new Decision.ImplicitDeny(Policy.Kind.IDENTITY));
+      return new Verdict(
+          access, principal, request, new Decision.ImplicitDeny(Policy.Kind.IDENTITY));
     }
-    return new Verdict(
-        access,
-        request,
+    Decision decision =
         access.kind() == Access.Kind.ALL_TABLES
-            ? principal.evaluateForAllTables(request)
-            : principal.evaluate(request));
+            ? deciding.evaluateForAllTables(request)
+            : deciding.evaluate(request);
+    // A resource policy could grant what the caller's own policies leave out.
+    neededDefinition |=
+        access.isInDefinition()
+            && decision instanceof Decision.ImplicitDeny(Policy.Kind kind, _)
+            && kind == Policy.Kind.IDENTITY;
+    return new Verdict(access, principal, request, decision);
   }
 
   /** Throws {@link AccessDeniedException} unless the access is allowed. */
   void require() {
     Verdict verdict = decide();
     if (!verdict.decision().isAllowed()) {
-      throw new AccessDeniedException(principal().arn(), verdict);
+      throw new AccessDeniedException(principal.arn(), verdict);
     }
   }
 
-  /** Returns false if the outcome would have been the same with any other definition. */
+  /** Returns false if only a Deny in a resource policy could have changed the outcome. */
   boolean neededDefinition() {
     return neededDefinition;
-  }
-
-  private Principal principal() {
-    return requireNonNull(global.caller().principal());
   }
 
   @Override
@@ -120,7 +144,7 @@ final class Evaluation implements RequestContext {
   }
 
   private List<String> tagValues(String key) {
-    if (access.kind() != Access.Kind.TABLE && access.kind() != Access.Kind.STREAM) {
+    if (!access.isInDefinition()) {
       return List.of();
     }
     neededDefinition = true;
@@ -137,9 +161,6 @@ final class Evaluation implements RequestContext {
     if (ref == null) {
       return Optional.of(table.setting(TableTags.SETTING).orElse(TableTags.NONE));
     }
-    return ChangeLogSettings.of(table).streams().stream()
-        .filter(stream -> stream.label().equals(ref.label()))
-        .findAny()
-        .map(StreamDefinition::tags);
+    return ResourcePolicies.streamOf(table, ref).map(StreamDefinition::tags);
   }
 }

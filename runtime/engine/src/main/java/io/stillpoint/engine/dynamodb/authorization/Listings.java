@@ -22,7 +22,7 @@ public record Listings(InstantSource clock, Supplier<String> region) {
     return table -> {
       Access entry =
           listing.with(key -> key.equals(ConditionKeys.TABLE_NAME) ? List.of(table) : List.of());
-      return new Evaluation(global, entry, null).decide().decision().isAllowed();
+      return new Evaluation(global, entry, null, null).decide().decision().isAllowed();
     };
   }
 }

@@ -75,7 +75,7 @@ public final class RequestExplainer {
       Principal principal = requireNonNull(caller.principal());
       List<Check> checks =
           authorizer.explain(caller, call, deadline).stream()
-              .map(verdict -> describe(principal, verdict))
+              .map(verdict -> describe(verdict.principal(), verdict))
               .toList();
       return new Explanation(
           principal.arn(), name, checks.stream().allMatch(Check::allowed), checks);

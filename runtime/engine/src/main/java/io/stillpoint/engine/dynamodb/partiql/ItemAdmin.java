@@ -14,6 +14,7 @@ import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.ExecuteStatement;
 import io.stillpoint.protocol.model.GetRecords;
 import io.stillpoint.protocol.model.ImportTable;
+import io.stillpoint.protocol.model.PolicyRequest;
 import io.stillpoint.protocol.partiql.BoundStatement;
 import io.stillpoint.protocol.partiql.StatementCache;
 import io.stillpoint.server.audit.Actor;
@@ -291,6 +292,16 @@ public final class ItemAdmin implements Items {
         "DeleteTable",
         table,
         () -> client(sender, Role.ADMIN).send("DeleteTable", body(table, Map.of())));
+  }
+
+  @Override
+  public boolean deleteResourcePolicy(Sender sender, String arn) {
+    LocalClient root =
+        LocalClient.asRoot(handler, sender.account(), sender.source(), sender.address());
+    Bytes request = new JsonWriter().object().member("ResourceArn", arn).endObject().toBytes();
+    Bytes response =
+        audited(sender, PolicyRequest.DELETE, arn, () -> root.send(PolicyRequest.DELETE, request));
+    return JsonFields.parse(response).object().get("RevisionId") != null;
   }
 
   private static Map<String, Json> expecting(Json.Obj item) {

@@ -13,14 +13,13 @@ import io.stillpoint.protocol.model.AwsOnlyRequest;
 import java.util.Map;
 
 /**
- * Implements the operations of global tables, Kinesis destinations, Contributor Insights and
- * resource policies, which depend on other AWS services. Reads report the feature as off, so that
- * tools that inspect every setting of a table work. Attempts to enable a feature are rejected.
+ * Implements the operations of global tables, Kinesis destinations and Contributor Insights, which
+ * depend on other AWS services. Reads report the feature as off, so that tools that inspect every
+ * setting of a table work. Attempts to enable a feature are rejected.
  */
 public record AwsOnlyOperations(TableOperations tables) {
   private static final String TABLE = "TableName";
   private static final String GLOBAL_TABLE = "GlobalTableName";
-  private static final String RESOURCE = "ResourceArn";
 
   @FunctionalInterface
   private interface Handler {
@@ -45,10 +44,7 @@ public record AwsOnlyOperations(TableOperations tables) {
         rejected("DisableKinesisStreamingDestination", TABLE),
         emptyList("ListContributorInsights", "ContributorInsightsSummaries"),
         operation("DescribeContributorInsights", TABLE, this::describeInsights),
-        operation("UpdateContributorInsights", TABLE, this::updateInsights),
-        operation("GetResourcePolicy", RESOURCE, this::getPolicy),
-        operation("DeleteResourcePolicy", RESOURCE, this::deletePolicy),
-        rejected("PutResourcePolicy", RESOURCE));
+        operation("UpdateContributorInsights", TABLE, this::updateInsights));
   }
 
   private Bytes describeKinesis(AwsOnlyRequest request, CallContext context) {
@@ -78,26 +74,6 @@ public record AwsOnlyOperations(TableOperations tables) {
       throw unsupported("UpdateContributorInsights with an action other than DISABLE");
     }
     return describeInsights(request, context);
-  }
-
-  private Bytes getPolicy(AwsOnlyRequest request, CallContext context) {
-    tables.find(request.table(), context);
-    throw noPolicy(request);
-  }
-
-  private Bytes deletePolicy(AwsOnlyRequest request, CallContext context) {
-    tables.find(request.table(), context);
-    if (request.expectedRevision() != null) {
-      throw noPolicy(request);
-    }
-    return Bytes.utf8("{}");
-  }
-
-  private static ServiceException noPolicy(AwsOnlyRequest request) {
-    return new ServiceException(
-        ErrorType.POLICY_NOT_FOUND,
-        "Resource-based policy not found for the provided ResourceArn: "
-            + request.table().requested());
   }
 
   private static ServiceException unsupported(String subject) {

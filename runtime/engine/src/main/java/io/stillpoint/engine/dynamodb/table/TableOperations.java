@@ -43,6 +43,7 @@ import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.CreateTable;
 import io.stillpoint.protocol.model.ListTables;
 import io.stillpoint.protocol.model.NewIndex;
+import io.stillpoint.protocol.model.PolicyRequest;
 import io.stillpoint.protocol.model.StreamRef;
 import io.stillpoint.protocol.model.TableChange;
 import io.stillpoint.protocol.model.TableClass;
@@ -139,6 +140,12 @@ public final class TableOperations implements TableApi {
     defineUpdate(
         "UntagResource",
         (table, json) -> TagOperations.apply(table, TagChange.fromUntagResource(json), now()));
+    defineUpdate(
+        PolicyRequest.PUT,
+        (table, json) -> policyRules().apply(table, PolicyRequest.fromPut(json)));
+    defineUpdate(
+        PolicyRequest.DELETE,
+        (table, json) -> policyRules().apply(table, PolicyRequest.fromDelete(json)));
   }
 
   @Override
@@ -213,6 +220,7 @@ public final class TableOperations implements TableApi {
     definition = EncryptionRules.apply(definition, request.encryption(), settings.current());
     definition =
         StreamRules.create(definition, request.stream(), settings.current().streamShards());
+    definition = policyRules().create(definition, request.policy());
     return TagOperations.withTags(definition, request.tags())
         .with(TableHistory.CLASS_REQUESTED, request.tableClass() == null ? null : true);
   }
@@ -452,6 +460,10 @@ public final class TableOperations implements TableApi {
   public StreamOperations streams() {
     return new StreamOperations(
         registry, finder, changeLogs, lifecycle.deletedStreams(), settings, listings);
+  }
+
+  PolicyRules policyRules() {
+    return new PolicyRules(settings.current().region(), now());
   }
 
   Instant now() {
