@@ -39,7 +39,7 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 class ServiceModelIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Pattern AWS_ONLY =
-      Pattern.compile("GlobalTable|Replica|Kinesis|ContributorInsights|ResourcePolicy");
+      Pattern.compile("GlobalTable|Replica|Kinesis|ContributorInsights");
 
   /** Members of a description that belong to unsupported features, or that other tests cover. */
   private static final Pattern NOT_DESCRIBED =

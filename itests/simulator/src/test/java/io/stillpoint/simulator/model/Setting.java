@@ -5,5 +5,6 @@ public enum Setting {
   INDEX,
   TTL,
   STREAM,
-  RECOVERY
+  RECOVERY,
+  POLICY
 }

@@ -47,6 +47,7 @@ public enum Action implements StepKind {
   TOGGLE_TTL(Actor.OPERATOR, 2, on -> toggle(on, Setting.TTL)),
   TOGGLE_STREAM(Actor.OPERATOR, 2, on -> toggle(on, Setting.STREAM)),
   TOGGLE_RECOVERY(Actor.OPERATOR, 3, on -> toggle(on, Setting.RECOVERY)),
+  TOGGLE_POLICY(Actor.OPERATOR, 2, on -> toggle(on, Setting.POLICY)),
   SWAP(Actor.OPERATOR, 4, on -> on.withMovableTable(on.tables()::swap)),
   SWAP_BACK(Actor.OPERATOR, 2, on -> on.withTable(Action::mayBeInSwap, on.tables()::swapBack)),
   SWAP_ABORT(Actor.OPERATOR, 2, on -> on.withMovableTable(on.tables()::swapAndAbort)),

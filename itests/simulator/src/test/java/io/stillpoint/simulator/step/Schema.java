@@ -33,6 +33,11 @@ final class Schema {
           + "'GlobalSecondaryIndexUpdates':[{'Create':{'IndexName':'byG','Projection':"
           + "{'ProjectionType':'ALL'},'KeySchema':[{'AttributeName':'g','KeyType':'HASH'}]}}]";
 
+  /** Denies the reading of one partition, which only {@link #isOn} tries. */
+  private static final String POLICY =
+      "{'Statement':{'Effect':'Deny','Principal':'*','Action':'dynamodb:GetItem','Resource':'*',"
+          + "'Condition':{'ForAnyValue:StringEquals':{'dynamodb:LeadingKeys':'denied'}}}}";
+
   private Schema() {}
 
   static String key(int key) {
@@ -117,6 +122,15 @@ final class Schema {
               table,
               "UpdateContinuousBackups",
               "'PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':" + on + "}");
+      case POLICY ->
+          site.request(
+              table.account(),
+              on ? "PutResourcePolicy" : "DeleteResourcePolicy",
+              "{'ResourceArn':'arn:aws:dynamodb:us-east-1:%s:table/%s'%s}"
+                  .formatted(
+                      table.account(),
+                      table.name(),
+                      on ? ",'Policy':'" + POLICY.replace("'", "\\'") + "'" : ""));
     };
   }
 
@@ -127,7 +141,13 @@ final class Schema {
       case STREAM -> shows(site, table, "DescribeTable", "StreamEnabled", "true");
       case RECOVERY ->
           shows(site, table, "DescribeContinuousBackups", "PointInTimeRecoveryStatus", "ENABLED");
+      case POLICY ->
+          isDenied(site.request(table, "GetItem", "'Key':{'h':{'S':'denied'},'r':{'N':'0'}}"));
     };
+  }
+
+  private static Reply<Boolean> isDenied(Reply<JsonNode> reply) {
+    return reply.isRejectedAs("resource-based policy") ? Reply.of(true) : reply.map(item -> false);
   }
 
   static Reply<Boolean> isActive(Site site, TableName table) {

@@ -69,7 +69,6 @@ record Requests(Consumer<String> notes) {
               ONE_REGION;
           case "ContributorInsightsSpecification",
               "KinesisStreamSpecification",
-              "ResourcePolicy",
               "ArchivalSummary" ->
               "Stillpoint does not have this feature";
           case "ImportSourceSpecification" -> "a seed takes items only from its own files";

@@ -39,6 +39,7 @@ record TableProperties(Consumer<String> notes) {
                 indexes -> indexes.map(index -> withoutUnusedCapacity(index, onDemand)))
             .update("StreamSpecification", this::stream)
             .update("SSESpecification", this::encryption)
+            .update("ResourcePolicy", new PolicyDocument(notes)::toText)
             .update("Tags", tags -> tags.map(this::tag));
     CreateTable request = validate(creation, CreateTable.SHAPE, CreateTable::from);
     List<TableChange> changes = new ArrayList<>();
@@ -131,7 +132,11 @@ record TableProperties(Consumer<String> notes) {
   private Node stream(Node stream) {
     Node enabled = stream.get("StreamEnabled").or(Boolean.toString(stream.has("StreamViewType")));
     Node explicit =
-        skip(stream, "Tags", "a seed does not tag streams").with("StreamEnabled", enabled);
+        skip(
+                skip(stream, "Tags", "a seed does not tag streams"),
+                "ResourcePolicy",
+                "a seed gives streams no policy")
+            .with("StreamEnabled", enabled);
     return enabled.flag() ? explicit : skip(explicit, "StreamViewType", "the stream is off");
   }
 

@@ -9,6 +9,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.format.table.AttachedPolicy;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.model.CreateTable;
@@ -192,6 +193,28 @@ class SeedTest {
   void namesSkippedProperty(String property, String skipped) throws IOException {
     writeTemplate(property);
     assertNoted("template.yaml, line 18: skipped " + skipped);
+  }
+
+  @Test
+  void attachesResourcePolicyWithoutAllowsThatOnlyAwsCanResolve() throws IOException {
+    String policy =
+        """
+        ResourcePolicy: {PolicyDocument: {Version: 2012-10-17, Statement: [
+                {Effect: %s, Principal: {AWS: !GetAtt Role.Arn}, Action: 'dynamodb:*', Resource: '*'},
+                {Effect: Deny, Principal: '*', Action: ['dynamodb:Scan'], Resource: '*'}]}}
+        """;
+    writeTemplate(policy.formatted("Allow"));
+    assertNoted("skipped an Allow of the ResourcePolicy");
+    assertEquals(
+        "{'Version':'2012-10-17','Statement':[{'Effect':'Deny','Principal':'*','Action':'dynamodb:Scan','Resource':'*'}]}",
+        define(read().tables().getFirst().request())
+            .setting(AttachedPolicy.SETTING)
+            .orElseThrow()
+            .document()
+            .replace('"', '\''));
+
+    writeTemplate(policy.formatted("Deny"));
+    assertRefused("--seed-parameter Role.Arn=VALUE");
   }
 
   @Test
