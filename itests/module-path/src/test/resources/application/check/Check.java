@@ -168,7 +168,7 @@ public final class Check {
             locator);
     TableSizes sizes = new TableSizes(backends, clock);
     BackfillJobs backfills =
-        new BackfillJobs(backends, budget, clock, metadata, tables, sizes, jobs);
+        new BackfillJobs(backends, budget, clock, metadata, tables, sizes, jobs, settings);
     TableWatcher watcher = new TableWatcher(backends, clock, knownTimelines, definitions, notices);
     TransitionScheduler transitions =
         new TransitionScheduler(

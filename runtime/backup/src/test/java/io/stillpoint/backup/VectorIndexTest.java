@@ -330,7 +330,7 @@ class VectorIndexTest extends VerifyFixture {
         .forEach((request, message) -> assertRejected(message, "CreateTable", request));
     Map.of(
             update("{'Create':" + one.replace(":2", ":3") + "}"),
-            "Conflicting attribute definition",
+            "must use the same dimensions.",
             update("{'Create':" + one + "},{'Delete':{'IndexName':'cos'}}"),
             "LimitExceededException",
             update("{'Delete':{'IndexName':'cos'}}").replace("Vector", "GlobalSecondary"),

@@ -18,19 +18,40 @@ public final class TableErrors {
    * @param state "created", "updated" or "deleted"
    */
   public static ServiceException inUse(String table, String state) {
+    return stillInUse("Table is being " + state + ": " + table);
+  }
+
+  /** Rejects the deletion of a table whose settings are changing. */
+  public static ServiceException deletionDuringUpdate(String table) {
+    return stillInUse("Table: " + table + " is in the process of being updated.");
+  }
+
+  /** Rejects the deletion of a table while one of its indexes is not ACTIVE. */
+  public static ServiceException deletionDuringIndexChange() {
+    return stillInUse("Cannot delete table while indexes are being created, updated, or deleted.");
+  }
+
+  /** Rejects a change to an index that is being created. The two spaces are DynamoDB's. */
+  public static ServiceException indexBeingCreated(String table, String index) {
+    return stillInUse("Index is being created.  Table: " + table + " Index: " + index);
+  }
+
+  /** Rejects the deletion of an index whose backfill has not begun. */
+  public static ServiceException indexBeingAllocated(String table, String index) {
+    return stillInUse(
+        "Index creation is in resource allocation phase. Retry deletion during backfilling phase or"
+            + " when the index is active. Table: %s Index: %s".formatted(table, index));
+  }
+
+  private static ServiceException stillInUse(String reason) {
     return new ServiceException(
-        ErrorType.RESOURCE_IN_USE,
-        "Attempt to change a resource which is still in use: Table is being "
-            + state
-            + ": "
-            + table);
+        ErrorType.RESOURCE_IN_USE, "Attempt to change a resource which is still in use: " + reason);
   }
 
   /** Rejects a change during a swap, because it would reach only one of the two copies. */
   public static ServiceException inSwap(String table) {
-    return new ServiceException(
-        ErrorType.RESOURCE_IN_USE,
-        "Attempt to change a resource which is still in use: Table is in a swap between backends: "
+    return stillInUse(
+        "Table is in a swap between backends: "
             + table
             + ". End the swap with swap:finish or swap:abort in the server's shell."
             + " If swap:status shows no open swap, run recover");
@@ -38,9 +59,8 @@ public final class TableErrors {
 
   /** Rejects a change to the settings of a migration's copy, or its deletion. */
   public static ServiceException inMigration(String table) {
-    return new ServiceException(
-        ErrorType.RESOURCE_IN_USE,
-        "Attempt to change a resource which is still in use: Table is being migrated: "
+    return stillInUse(
+        "Table is being migrated: "
             + table
             + ". End the migration with migration:finish or migration:abort in the server's shell.");
   }

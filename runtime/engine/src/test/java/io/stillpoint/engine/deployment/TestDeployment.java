@@ -2,6 +2,7 @@ package io.stillpoint.engine.deployment;
 
 import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.backend.BackendVersions;
+import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.CatalogContents;
 import io.stillpoint.engine.catalog.DefinitionCache;
@@ -64,6 +65,7 @@ public final class TestDeployment extends Components {
   private TestDeployment(TestDirectory backends, HomeName homeName, Path path) {
     super(backends);
     put(HomeName.class, homeName);
+    put(SettingsSource.class, new SettingsSource(EngineSettings.DEFAULT));
     put(ServerFolder.class, path == null ? ServerFolder.none() : ServerFolder.at(path));
     put(BackendVersions.class, instance -> versions.fingerprint(instance));
     contents = put(InstanceContents.class, get(CatalogContents.class));

@@ -65,6 +65,14 @@ public record IndexDefinition(
     return status != IndexStatus.DELETING;
   }
 
+  /**
+   * Returns whether the index is being created and its backfill has not begun. DynamoDB calls this
+   * the resource allocation phase.
+   */
+  public boolean isAllocating() {
+    return status == IndexStatus.CREATING && !backfilling;
+  }
+
   public IndexDefinition with(IndexStatus newStatus, boolean newBackfilling) {
     return new IndexDefinition(
         name, kind, space, key, projection, newStatus, newBackfilling, throughput, vector);

@@ -80,6 +80,8 @@ public record CreateTable(
   static CreateTable fromStored(Json.Obj request) {
     rejectUnsupported(new Input(request));
     Input input = TableParameters.validate(request, SHAPE);
+    TableClass tableClass = TableClass.from(input);
+    Map<String, String> tags = TagChange.tags(input);
     BillingMode billing =
         input.enumValue("BillingMode", BillingMode.class, BillingMode.PROVISIONED);
     Throughput throughput = throughput(input, billing);
@@ -104,9 +106,9 @@ public record CreateTable(
         key,
         billing,
         throughput,
-        input.enumValue("TableClass", TableClass.class),
+        tableClass,
         SseSpecification.from(input.struct("SSESpecification")),
-        TagChange.tags(input),
+        tags,
         input.bool("DeletionProtectionEnabled", false),
         indexes,
         StreamSpecification.from(input, true),

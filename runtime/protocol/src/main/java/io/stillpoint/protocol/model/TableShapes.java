@@ -24,8 +24,12 @@ final class TableShapes {
 
   static final Shape.Member BILLING_MODE =
       string("BillingMode", oneOf("PROVISIONED", "PAY_PER_REQUEST"));
-  static final Shape.Member TABLE_CLASS =
-      string("TableClass", oneOf("STANDARD", "STANDARD_INFREQUENT_ACCESS"));
+
+  /**
+   * {@link TableClass#from} checks the value, because DynamoDB has a sentence of its own for it.
+   */
+  static final Shape.Member TABLE_CLASS = string("TableClass");
+
   static final Shape.Member DELETION_PROTECTION =
       member("DeletionProtectionEnabled", Shape.Scalar.BOOLEAN);
   static final Shape.Member STREAM =

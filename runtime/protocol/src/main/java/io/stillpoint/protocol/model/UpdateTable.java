@@ -84,6 +84,7 @@ public record UpdateTable(
         "GlobalTableSettingsReplicationMode",
         "DisassociationProtectionEnabled");
     Input input = TableParameters.validate(request, SHAPE);
+    TableClass tableClass = TableClass.from(input);
     List<Input> updates = input.structList("GlobalSecondaryIndexUpdates");
 
     requireAnyChange(input, updates);
@@ -114,7 +115,7 @@ public record UpdateTable(
         input.table("TableName"),
         billing,
         throughput,
-        input.enumValue("TableClass", TableClass.class),
+        tableClass,
         SseSpecification.from(input.struct("SSESpecification")),
         input.has("DeletionProtectionEnabled")
             ? input.bool("DeletionProtectionEnabled", false)

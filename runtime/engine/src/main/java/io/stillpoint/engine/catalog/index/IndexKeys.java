@@ -3,9 +3,11 @@ package io.stillpoint.engine.catalog.index;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.Strings;
 import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.ReferencedAttributes;
 import io.stillpoint.protocol.validation.EmptyKeyException;
@@ -16,9 +18,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates index key attributes. DynamoDB rejects a write with an invalid index key, but omits
- * existing items with such a key from a new index (Amazon DynamoDB Developer Guide, "Detecting and
- * correcting index key violations").
+ * Validates index key attributes. DynamoDB rejects a write with an invalid key for an ACTIVE index.
+ * Items that get such a key before then are stored, and omitted from the index (Amazon DynamoDB
+ * Developer Guide, "Detecting and correcting index key violations").
  */
 public final class IndexKeys {
   /** Maximum length of a partition key; the same as for tables. */
@@ -93,7 +95,8 @@ public final class IndexKeys {
   }
 
   /**
-   * Validates the index key attributes that an update sets, using DynamoDB's messages for updates.
+   * Validates the index key attributes that an update sets, and the types of those that it keeps,
+   * using DynamoDB's messages for updates.
    */
   public static void checkUpdated(
       TableDefinition table, Map<String, AttributeValue> item, Set<String> updated) {
@@ -104,18 +107,24 @@ public final class IndexKeys {
   private static void check(
       TableDefinition table, Map<String, AttributeValue> item, @Nullable Set<String> updated) {
     try {
-      table.maintainedIndexes().forEach(index -> check(index, item, updated));
+      table.maintainedIndexes().forEach(index -> check(table, index, item, updated));
     } catch (ServiceException e) {
       // If several indexes reject the item, DynamoDB reports the first in name order.
       table.maintainedIndexes().stream()
           .sorted(Comparator.comparing(IndexDefinition::name))
-          .forEach(index -> check(index, item, updated));
+          .forEach(index -> check(table, index, item, updated));
       throw e;
     }
   }
 
   private static void check(
-      IndexDefinition index, Map<String, AttributeValue> item, @Nullable Set<String> updated) {
+      TableDefinition table,
+      IndexDefinition index,
+      Map<String, AttributeValue> item,
+      @Nullable Set<String> updated) {
+    if (acceptsAnyKey(table, index)) {
+      return;
+    }
     if (index.vector() != null) {
       Vectors.check(index.name(), index.vector(), item, updated);
     }
@@ -127,6 +136,16 @@ public final class IndexKeys {
       throw ServiceException.invalidParameter(
           "Aggregated size of all range keys has exceeded the size limit of 1024 bytes");
     }
+  }
+
+  /**
+   * Returns whether a global index is still being added. The indexes of a new table get no
+   * backfill, and an import into that table reports invalid keys.
+   */
+  private static boolean acceptsAnyKey(TableDefinition table, IndexDefinition index) {
+    return index.status() == IndexStatus.CREATING
+        && index.kind() == IndexDefinition.Kind.GLOBAL
+        && table.status() != TableStatus.CREATING;
   }
 
   /**
@@ -147,6 +166,9 @@ public final class IndexKeys {
         if (updated == null || updated.contains(attribute.name())) {
           checkValue(index, attribute, value, updated != null);
           written = true;
+        } else if (value.type() != attribute.type() && index.status() != IndexStatus.CREATING) {
+          throw ServiceException.validation(
+              "The update expression attempted to update the secondary index key to unsupported type");
         }
       }
     }

@@ -194,18 +194,11 @@ final class DescriptionWriter {
       keySchema(index.key());
     } else {
       VectorRules.describe(out, index, index.vector());
-      out.member("IndexStatus", index.status().name());
-      if (index.status() == IndexStatus.CREATING
-          && table.definition().status() != TableStatus.CREATING) {
-        out.member("Backfilling", index.backfilling());
-      }
+      indexStatus(index);
     }
     projection(index.projection());
     if (index.kind() == IndexDefinition.Kind.GLOBAL) {
-      out.member("IndexStatus", index.status().name());
-      if (index.backfilling()) {
-        out.member("Backfilling", true);
-      }
+      indexStatus(index);
       throughput(
           index.throughput(),
           table.beforeUpdate().index(index.name()).orElse(index).throughput(),
@@ -214,6 +207,15 @@ final class DescriptionWriter {
     writeSize("IndexSizeBytes", index.space());
     out.member("IndexArn", arn + "/index/" + index.name());
     out.endObject();
+  }
+
+  /** Only an index that is being added to an existing table says whether it is backfilling. */
+  private void indexStatus(IndexDefinition index) {
+    out.member("IndexStatus", index.status().name());
+    if (index.status() == IndexStatus.CREATING
+        && table.definition().status() != TableStatus.CREATING) {
+      out.member("Backfilling", index.backfilling());
+    }
   }
 
   private void restoreSummary(RestoreSummary summary) {

@@ -31,11 +31,11 @@ import io.stillpoint.engine.table.lifecycle.TableLifecycle;
 import io.stillpoint.engine.table.lifecycle.TableListeners;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableHistory;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.TimeToLive;
-import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
@@ -365,7 +365,10 @@ public final class TableOperations implements TableApi {
           throw TableErrors.inUse(table.name(), "created");
         }
       }
-      case UPDATING -> throw TableErrors.inUse(table.name(), "updated");
+      case UPDATING -> {
+        requireNoIndexChange(table);
+        throw TableErrors.deletionDuringUpdate(table.name());
+      }
       case DELETING -> {
         // A database restore can bring back a sealed table without its intent.
         if (table.definition().status() != TableStatus.DELETING
@@ -373,13 +376,7 @@ public final class TableOperations implements TableApi {
           return description("TableDescription", awaitIfInstant(table), sizes(table));
         }
       }
-      case ACTIVE -> {
-        if (VectorRules.isBuilding(table.definition())) {
-          throw new ServiceException(
-              ErrorType.RESOURCE_IN_USE,
-              "Attempt to change a resource which is still in use: Cannot delete table while indexes are being created, updated, or deleted.");
-        }
-      }
+      case ACTIVE -> requireNoIndexChange(table);
     }
     listeners().requireUnused(table);
     requireNoSwap(table);
@@ -403,6 +400,15 @@ public final class TableOperations implements TableApi {
         "TableDescription",
         new TableInfo(table.definition(), TableStatus.DELETING, table.revision(), table.instance()),
         lastSizes);
+  }
+
+  /** Ignores local indexes: only a recovery rebuilds one, and no request could cancel that. */
+  private static void requireNoIndexChange(TableInfo table) {
+    for (IndexDefinition index : table.definition().indexes()) {
+      if (index.kind() != IndexDefinition.Kind.LOCAL && index.status() != IndexStatus.ACTIVE) {
+        throw TableErrors.deletionDuringIndexChange();
+      }
+    }
   }
 
   private static void requireNoSwap(TableInfo table) {

@@ -59,12 +59,10 @@ final class TableUpdate {
     checkState();
     Throughput throughput = throughput();
     for (UpdateTable.IndexUpdate update : request.indexUpdates()) {
-      if (update instanceof UpdateTable.Create create) {
-        create(create.index());
-      } else if (update instanceof UpdateTable.Change change) {
-        change(change);
-      } else {
-        delete((UpdateTable.Delete) update);
+      switch (update) {
+        case UpdateTable.Create create -> create(create.index());
+        case UpdateTable.Change change -> change(change);
+        case UpdateTable.Delete delete -> delete(delete);
       }
     }
     switchBilling();
@@ -88,17 +86,37 @@ final class TableUpdate {
     switch (table.status()) {
       case CREATING -> throw TableErrors.inUse(table.name(), "created");
       case UPDATING -> {
-        // DynamoDB reports its limit of one index change at a time ahead of "in use".
-        request.indexUpdates().stream()
-            .filter(update -> !(update instanceof UpdateTable.Change))
-            .forEach(update -> requireNoOtherIndexChange(update.indexName()));
+        // DynamoDB reports the state of the indexes ahead of the table's.
+        request.indexUpdates().forEach(this::requireIndexAvailable);
         if (!request.isImmediate() || request.throughput().onDemand().isSet()) {
           throw TableErrors.inUse(table.name(), "updated");
         }
       }
       case DELETING -> throw TableErrors.inUse(table.name(), "deleted");
-      case ACTIVE -> {
-        // An active table accepts every update.
+      case ACTIVE -> request.indexUpdates().forEach(this::requireNoConflictWithBuild);
+    }
+  }
+
+  private void requireIndexAvailable(UpdateTable.IndexUpdate update) {
+    if (!(update instanceof UpdateTable.Change)) {
+      requireNoOtherIndexChange(update.indexName());
+    }
+    requireNoConflictWithBuild(update);
+  }
+
+  /** An index that is being created can only be deleted, and only once its backfill has begun. */
+  private void requireNoConflictWithBuild(UpdateTable.IndexUpdate update) {
+    IndexDefinition index = table.definition().index(update.indexName()).orElse(null);
+    if (index == null || index.status() != IndexStatus.CREATING) {
+      return;
+    }
+    switch (update) {
+      case UpdateTable.Create _, UpdateTable.Change _ ->
+          throw TableErrors.indexBeingCreated(table.name(), index.name());
+      case UpdateTable.Delete _ -> {
+        if (index.isAllocating()) {
+          throw TableErrors.indexBeingAllocated(table.name(), index.name());
+        }
       }
     }
   }
@@ -186,7 +204,7 @@ final class TableUpdate {
     boolean hasThroughput = index.throughput().provisioned().isSet();
     if (isPayPerRequest() && hasThroughput) {
       throw ServiceException.invalidParameter(
-          "ProvisionedThroughput should not be specified for index: "
+          "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified for index: "
               + index.name()
               + " when BillingMode is PAY_PER_REQUEST");
     }
@@ -214,9 +232,6 @@ final class TableUpdate {
 
   private void change(UpdateTable.Change change) {
     IndexDefinition index = index(change.indexName(), IndexDefinition.Kind.GLOBAL, "update");
-    if (index.status() != IndexStatus.ACTIVE) {
-      throw indexInUse(index);
-    }
     Units requested = change.throughput().provisioned();
     if (isPayPerRequest() && (requested.isSet() || change.throughput().equals(Throughput.NONE))) {
       throw ServiceException.invalidParameter(
@@ -268,16 +283,6 @@ final class TableUpdate {
     throw new ServiceException(
         ErrorType.RESOURCE_NOT_FOUND,
         "Requested resource not found: Index " + name + " for table " + table.name());
-  }
-
-  private static ServiceException indexInUse(IndexDefinition index) {
-    String state = index.status() == IndexStatus.CREATING ? "created" : "deleted";
-    return new ServiceException(
-        ErrorType.RESOURCE_IN_USE,
-        "Attempt to change a resource which is still in use: Index is being "
-            + state
-            + ": "
-            + index.name());
   }
 
   private void replace(IndexDefinition old, IndexDefinition updated) {

@@ -1,7 +1,6 @@
 package io.stillpoint.engine.dynamodb.table;
 
 import io.stillpoint.format.table.IndexDefinition;
-import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
@@ -46,27 +45,37 @@ final class VectorRules {
       throw ServiceException.invalidParameter(
           "VectorIndex count exceeds the per-table limit of " + MAX_INDEXES);
     }
-    // No item could have an attribute that two definitions disagree about.
-    Map<String, String> uses = new HashMap<>();
+    requireConsistentAttributes(table, vectors);
+  }
+
+  /** No item could have an attribute that two definitions disagree about. */
+  private static void requireConsistentAttributes(
+      TableDefinition table, List<VectorSchema> vectors) {
+    Map<String, KeyAttribute> scalars = new HashMap<>();
     Stream.concat(
             table.key().attributes().stream(),
             table.maintainedIndexes().stream().flatMap(index -> index.attributes().stream()))
-        .forEach(attribute -> uses.put(attribute.name(), "a scalar of type " + attribute.type()));
+        .forEach(attribute -> scalars.put(attribute.name(), attribute));
+    Map<String, Integer> dimensions = new HashMap<>();
     for (VectorSchema vector : vectors) {
-      String use = "a vector of " + vector.dimensions() + " dimensions";
-      String other = uses.put(vector.attribute(), use);
-      if (other != null && !other.equals(use)) {
-        throw ServiceException.invalidParameter(
-            "Conflicting attribute definition for '%s'. It cannot be both %s and %s"
-                .formatted(vector.attribute(), other, use));
+      KeyAttribute scalar = scalars.get(vector.attribute());
+      if (scalar != null) {
+        throw conflict(
+            vector,
+            "It cannot be both a scalar of type %s and a vector of %s dimensions"
+                .formatted(scalar.type(), vector.dimensions()));
+      }
+      Integer other = dimensions.put(vector.attribute(), vector.dimensions());
+      if (other != null && other != vector.dimensions()) {
+        throw conflict(
+            vector, "All VectorIndexes on the same vector attribute must use the same dimensions.");
       }
     }
   }
 
-  /** Returns whether a vector index is being added to a table. */
-  static boolean isBuilding(TableDefinition table) {
-    return table.indexes().stream()
-        .anyMatch(index -> index.vector() != null && index.status() == IndexStatus.CREATING);
+  private static ServiceException conflict(VectorSchema vector, String reason) {
+    return ServiceException.invalidParameter(
+        "Conflicting attribute definition for '" + vector.attribute() + "'. " + reason);
   }
 
   /** Writes the members that only the description of a vector index has. */

@@ -7,7 +7,6 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.format.entry.IndexEntry;
 import io.stillpoint.format.table.IndexDefinition;
-import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.format.table.Projection;
@@ -48,7 +47,7 @@ record ReadSource(TableHandle table, @Nullable IndexDefinition index) {
       TableDefinition table, String indexName, boolean consistent, String operation) {
     IndexDefinition index =
         table.index(indexName).filter(IndexDefinition::isMaintained).orElse(null);
-    if (index == null) {
+    if (index == null || index.isAllocating()) {
       throw ServiceException.validation(
           "The table does not have the specified index: " + indexName);
     }
@@ -59,15 +58,11 @@ record ReadSource(TableHandle table, @Nullable IndexDefinition index) {
       throw ServiceException.validation(
           "Consistent reads are not supported on global secondary indexes");
     }
-    if (isBackfilling(index)) {
+    if (index.backfilling()) {
       throw ServiceException.validation(
           "Cannot read from backfilling global secondary index: " + indexName);
     }
     return index;
-  }
-
-  private static boolean isBackfilling(IndexDefinition index) {
-    return index.backfilling() || index.status() == IndexStatus.CREATING;
   }
 
   boolean isIndex() {

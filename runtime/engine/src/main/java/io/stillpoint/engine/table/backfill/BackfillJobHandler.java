@@ -32,12 +32,14 @@ import io.stillpoint.engine.job.JobResult;
 import io.stillpoint.engine.job.Work;
 import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.engine.job.transfer.Watermark;
+import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TimeToLive;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -56,6 +58,7 @@ final class BackfillJobHandler implements JobBody {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration THROTTLE_DELAY = Duration.ofMillis(20);
+  private static final Duration LONGEST_SLEEP = Duration.ofSeconds(1);
 
   private final BackendDirectory backends;
   private final JobBudget budget;
@@ -63,6 +66,9 @@ final class BackfillJobHandler implements JobBody {
   private final TableDirectory tables;
   private final TableSizes sizes;
   private final Payload payload;
+
+  /** A vector index does not become ACTIVE before this has passed. */
+  private final Countdown vectorMinimum;
 
   /** What operators call the index that a job backfills. */
   record Names(String account, String table, String index) {
@@ -123,13 +129,15 @@ final class BackfillJobHandler implements JobBody {
       Metadata metadata,
       TableDirectory tables,
       TableSizes sizes,
-      Payload payload) {
+      Payload payload,
+      Countdown vectorMinimum) {
     this.backends = backends;
     this.budget = budget;
     this.metadata = metadata;
     this.tables = tables;
     this.sizes = sizes;
     this.payload = payload;
+    this.vectorMinimum = vectorMinimum;
   }
 
   @Override
@@ -142,16 +150,29 @@ final class BackfillJobHandler implements JobBody {
     }
     // Each attempt estimates the total anew.
     attempt.report(new Work(backfill.itemsScanned(), 0));
+    while (scanInTurn(attempt, backfill)) {
+      while (isVectorIndex(backfill) && !vectorMinimum.hasPassed()) {
+        attempt.throttle(Collections.min(List.of(vectorMinimum.remaining(), LONGEST_SLEEP)));
+      }
+      if (activate(attempt, backfill)) {
+        return new JobResult.Done(Bytes.utf8("filled"));
+      }
+      checkpoint(attempt, backfill, 0);
+    }
+    return new JobResult.Done(OBSOLETE);
+  }
+
+  private boolean isVectorIndex(IndexBackfill backfill) {
+    return Objects.requireNonNull(backfill.table()).definition().indexes().stream()
+        .anyMatch(index -> index.space() == payload.space() && index.vector() != null);
+  }
+
+  /** Scans while it holds one of the instance's slots for transfers. */
+  private boolean scanInTurn(Attempt attempt, IndexBackfill backfill) {
     try (var slot =
         budget.claim(Category.TRANSFER, () -> "backfill of " + payload.names().table())) {
       attempt.acquire(slot, payload.instance());
-      while (scan(attempt, backfill)) {
-        if (activate(attempt, backfill)) {
-          return new JobResult.Done(Bytes.utf8("filled"));
-        }
-        checkpoint(attempt, backfill, 0);
-      }
-      return new JobResult.Done(OBSOLETE);
+      return scan(attempt, backfill);
     }
   }
 

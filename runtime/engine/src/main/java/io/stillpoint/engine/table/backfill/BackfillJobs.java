@@ -7,6 +7,7 @@ import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.PollerStatus;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.JobBudget;
+import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.deployment.Metadata;
@@ -46,7 +47,16 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
   /** The job lease, sized to outlast one page on a slow database. */
   public static final Duration LEASE = Duration.ofSeconds(20);
 
+  /**
+   * The least time that the backfill of a vector index takes, in units of {@code
+   * controlPlaneDelay}. In DynamoDB the table is ACTIVE minutes before the index, and a search in
+   * between fails. The default of six seconds shows that to a client that polls every five.
+   */
+  private static final int VECTOR_BACKFILL_DELAYS = 24;
+
   private final BackendDirectory backends;
+  private final EngineClock clock;
+  private final SettingsSource settings;
   private final JobBudget budget;
   private final Metadata metadata;
   private final TableDirectory tables;
@@ -69,8 +79,9 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
       @Reference Metadata metadata,
       @Reference TableDirectory tables,
       @Reference TableSizes sizes,
-      @Reference JobMonitor monitor) {
-    this(backends, budget, clock, metadata, tables, sizes, monitor, LEASE);
+      @Reference JobMonitor monitor,
+      @Reference SettingsSource settings) {
+    this(backends, budget, clock, metadata, tables, sizes, monitor, settings, LEASE);
   }
 
   public BackfillJobs(
@@ -81,7 +92,10 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
       TableDirectory tables,
       TableSizes sizes,
       JobMonitor monitor,
+      SettingsSource settings,
       Duration lease) {
+    this.clock = clock;
+    this.settings = settings;
     this.metadata = metadata;
 
     this.backends = backends;
@@ -158,8 +172,13 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
 
   @Override
   public JobBody body(Job job) {
+    Payload payload = Payload.decode(job.payload());
+    Duration vectorMinimum =
+        settings.current().instantTables()
+            ? Duration.ZERO
+            : backends.controlPlaneDelay(payload.instance()).multipliedBy(VECTOR_BACKFILL_DELAYS);
     return new BackfillJobHandler(
-        backends, budget, metadata, tables, sizes, Payload.decode(job.payload()));
+        backends, budget, metadata, tables, sizes, payload, clock.after(vectorMinimum));
   }
 
   @Override

@@ -21,6 +21,8 @@ import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.UpdateRule;
 import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.protocol.error.ErrorType;
@@ -197,7 +199,8 @@ final class TableAlteration {
       return next.with(
           ChangeLogSettings.SETTING, accepted.withFloor(log.floor()).withPins(log.pins()));
     } catch (ServiceException e) {
-      if (e.type() == ErrorType.RESOURCE_IN_USE || e.type() == ErrorType.LIMIT_EXCEEDED) {
+      boolean busy = e.type() == ErrorType.RESOURCE_IN_USE || e.type() == ErrorType.LIMIT_EXCEEDED;
+      if (busy && !isBackfillingIndexOf(intent, table)) {
         // The other change must finish first.
         throw e;
       }
@@ -205,5 +208,13 @@ final class TableAlteration {
           "{} has no more effect on '{}': {}", update.operation(), table.name(), e.getMessage());
       return table.definition();
     }
+  }
+
+  /** Returns whether the table is busy with the very index that the update adds. */
+  private static boolean isBackfillingIndexOf(TableIntent intent, TableInfo table) {
+    return intent.definition().indexes().stream()
+        .filter(IndexDefinition::isAllocating)
+        .map(index -> index.with(IndexStatus.CREATING, true))
+        .anyMatch(table.definition().indexes()::contains);
   }
 }

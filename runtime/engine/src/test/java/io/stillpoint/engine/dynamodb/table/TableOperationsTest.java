@@ -93,7 +93,10 @@ class TableOperationsTest {
     String updating =
         "Attempt to change a resource which is still in use: Table is being updated: Busy";
     assertRejected(ErrorType.RESOURCE_IN_USE, updating, () -> engine.update(change));
-    assertRejected(ErrorType.RESOURCE_IN_USE, updating, () -> engine.delete("Busy"));
+    assertRejected(
+        ErrorType.RESOURCE_IN_USE,
+        "Attempt to change a resource which is still in use: Table: Busy is in the process of being updated.",
+        () -> engine.delete("Busy"));
     // An UPDATING table still serves requests.
     engine.open("Busy");
     engine.create(table("Slow"));

@@ -172,7 +172,8 @@ class BackfillJobHandlerTest {
         deployment.metadata,
         tables,
         deployment.create(TableSizes.class, (Executor) task -> {}, Duration.ZERO),
-        payload);
+        payload,
+        backends.clock().after(Duration.ZERO));
   }
 
   /** Runs a new backfill up to its first checkpoint, and returns that. */

@@ -82,6 +82,7 @@ public final class TestEngine implements AutoCloseable {
     this.shared = shared;
     backends = new TestDirectory(false, clock);
     deployment = TestDeployment.on(backends, () -> "local");
+    deployment.put(SettingsSource.class, new SettingsSource(engineSettings));
     registry = deployment.registry;
     tables = deployment.get(TableDirectory.class);
     jobs = deployment.get(JobMonitor.class);
@@ -91,7 +92,6 @@ public final class TestEngine implements AutoCloseable {
         takeoverDelay);
     deployment.create(BackfillJobs.class, lease);
     control = deployment.startBackgroundWork();
-    deployment.put(SettingsSource.class, new SettingsSource(engineSettings));
     operations = deployment.get(TableOperations.class);
   }
 
