@@ -60,7 +60,7 @@ class DeletedStreamTest extends BackupFixture {
             server.client.ok("ListStreams", "{'ExclusiveStartStreamArn':'" + first + "'}")));
     assertEquals(List.of(), server.engine.deployment.inventory.find(table -> true));
     assertContains(
-        "ResourceNotFound",
+        "AccessDenied",
         server.client.fails(
             "DescribeStream", "{'StreamArn':'" + first.replace(":000", ":111") + "'}"));
 

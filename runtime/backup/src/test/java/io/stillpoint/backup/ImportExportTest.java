@@ -512,13 +512,14 @@ class ImportExportTest extends BackupFixture {
     assertEquals("{'BackupSummaries':[]}", other.ok("ListBackups", "{}"));
     assertEquals("{'ExportSummaries':[]}", other.ok("ListExports", "{}"));
     for (String account : List.of(ACCOUNT, stranger.account())) {
+      boolean foreign = account.equals(ACCOUNT);
       assertContains(
-          "ExportNotFound",
+          foreign ? "AccessDenied" : "ExportNotFound",
           other.fails(
               "DescribeExport", "{'ExportArn':'" + export.replace(ACCOUNT, account) + "'}"));
       for (String operation : List.of("DescribeBackup", "DeleteBackup", "RestoreTableFromBackup")) {
         assertContains(
-            "BackupNotFound",
+            foreign ? "AccessDenied" : "BackupNotFound",
             other.fails(
                 operation,
                 "{'TargetTableName':'Copy','BackupArn':'"

@@ -68,6 +68,7 @@ public final class EngineAssembly implements AutoCloseable {
    * Assembles the request path.
    *
    * @param home supplies the name of the home instance
+   * @param region supplies the region of ARNs
    * @param controlOperations the table and account operations, by API name
    * @param timeout the time allowed for a call
    * @param clock timestamps and expires idempotency tokens
@@ -85,6 +86,7 @@ public final class EngineAssembly implements AutoCloseable {
       TableDirectory tables,
       WriteNotices notices,
       Supplier<String> home,
+      Supplier<String> region,
       Map<String, Operation> controlOperations,
       Duration timeout,
       InstantSource clock,
@@ -126,7 +128,7 @@ public final class EngineAssembly implements AutoCloseable {
         new BatchExecuteStatementOperation(engine, access, fanOut, statements));
     operations.put(
         "ExecuteTransaction", new ExecuteTransactionOperation(engine, access, statements));
-    operationRegistry = new OperationRegistry(operations);
+    operationRegistry = new OperationRegistry(operations, region);
     dispatcher =
         new Dispatcher(
             authenticator,

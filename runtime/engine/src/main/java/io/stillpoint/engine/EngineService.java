@@ -153,6 +153,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
             tables,
             notices,
             () -> settings.current().home(),
+            () -> settings.current().region(),
             ControlOperations.of(tableOperations, accountOperations, authorizer),
             TIMEOUT,
             clock,

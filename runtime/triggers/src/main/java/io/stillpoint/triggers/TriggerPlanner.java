@@ -158,7 +158,8 @@ public final class TriggerPlanner {
 
   private TableDefinition find(String account, String table) {
     return lookup
-        .find(TableRef.of(table), CallContext.forBackground(account, TableData.defaultDeadline()))
+        .find(
+            TableRef.named(table), CallContext.forBackground(account, TableData.defaultDeadline()))
         .orElseThrow(() -> AdminException.tableNotFound(account, table))
         .definition();
   }

@@ -67,7 +67,7 @@ public final class VerificationAdmin implements TableVerifier, MetricSource, Hea
         () -> {
           TableDefinition found =
               service.findSource(
-                  TableRef.of(table),
+                  TableRef.named(table),
                   CallContext.forBackground(account, TableData.defaultDeadline()));
           if (options.contains(Option.ARCHIVE) && !ChangeLogSettings.of(found).hasRecovery()) {
             throw new AdminException(
@@ -96,7 +96,7 @@ public final class VerificationAdmin implements TableVerifier, MetricSource, Hea
 
   @Override
   public void discardChangeLog(String account, String table) {
-    AdminErrors.translate("table:list", () -> changeLogs.erase(account, TableRef.of(table)));
+    AdminErrors.translate("table:list", () -> changeLogs.erase(account, TableRef.named(table)));
   }
 
   @Override

@@ -133,7 +133,8 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
         "job:list",
         () -> {
           RestoreTableToPointInTime request =
-              new RestoreTableToPointInTime(TableRef.of(table), time, BackupAdmin.target(target));
+              new RestoreTableToPointInTime(
+                  TableRef.named(table), time, BackupAdmin.target(target));
           return operations
               .restore(
                   request,

@@ -120,7 +120,7 @@ record GroupRestore(
   private RecoveryWindow findArchive(String table) {
     return operations.findArchive(
         new RestoreTableToPointInTime(
-            TableRef.of(table), request.time(), BackupAdmin.target(copyOf(table))),
+            TableRef.named(table), request.time(), BackupAdmin.target(copyOf(table))),
         calls.get());
   }
 

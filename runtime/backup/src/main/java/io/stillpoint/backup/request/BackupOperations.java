@@ -359,7 +359,7 @@ public final class BackupOperations {
     return service
         .catalog()
         .find(caller.account(), arn.table().name(), arn.id())
-        .filter(backup -> caller.account().equals(arn.table().account()))
+        .filter(backup -> backup.info().arn().equals(arn.text()))
         .orElseThrow(() -> {
           // The API has no status for a failed backup, so this message is the only way to tell
           // a client why.

@@ -263,9 +263,7 @@ final class ContinuousBackupOperations {
       Consumer<List<RecoveryWindow>> checkTime) {
     TableRef source = request.source();
     String account = context.account();
-    if (!source.belongsTo(account)) {
-      throw notFound(source);
-    }
+
     String name = source.name();
     Instant time = request.time();
     TableArchives all = callStore(() -> service.continuous().archives(account, name));

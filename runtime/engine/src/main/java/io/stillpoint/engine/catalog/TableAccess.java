@@ -292,9 +292,7 @@ public final class TableAccess {
   }
 
   private TableHandle open(TableRef ref, CallContext context) {
-    if (!ref.belongsTo(context.account())) {
-      throw TableDirectory.notFound();
-    }
+
     return tables.open(context.account(), ref.name(), context.deadline());
   }
 
@@ -305,7 +303,7 @@ public final class TableAccess {
 
   /** Returns a table's handle from the cache, or null if it is not cached. Does not block. */
   private @Nullable TableHandle cached(TableRef ref, CallContext context) {
-    return ref.belongsTo(context.account()) ? tables.cached(context.account(), ref.name()) : null;
+    return tables.cached(context.account(), ref.name());
   }
 
   private TableHandle reloadAfterStaleRevision(TableHandle table, Deadline deadline) {

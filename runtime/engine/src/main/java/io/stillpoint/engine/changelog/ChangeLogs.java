@@ -234,7 +234,6 @@ public final class ChangeLogs implements AutoCloseable {
     Optional<LocatedTable> sealed =
         registrations
             .find(context.account(), ref.name(), context.deadline())
-            .filter(row -> ref.belongsTo(context.account()))
             .flatMap(row -> locator.locate(row, context.deadline()))
             .filter(LocatedTable::isSealed);
     sealed.ifPresent(table -> context.authorize(table.definition()));

@@ -189,7 +189,7 @@ public final class DeletedStreams {
   /** Returns the deleted table of an account that had a stream. The stream may have expired. */
   public Optional<TableInfo> find(String account, StreamRef stream) {
     return Optional.of(stream)
-        .filter(ref -> ref.table().belongsTo(account) && ref.label().matches("[-\\d:.T]{23}"))
+        .filter(ref -> ref.label().matches("[-\\d:.T]{23}"))
         .flatMap(ref -> metadata.get(COLLECTION, key(account, ref.table().name(), ref.label())))
         .map(DeletedStreams::decode);
   }

@@ -113,6 +113,7 @@ final class ScratchEngine implements WarmUp {
             routes,
             new WriteNotices(clock),
             metadata::home,
+            EngineSettings.DEFAULT::region,
             Map.of(),
             EngineService.TIMEOUT,
             clock,

@@ -54,8 +54,6 @@ public record ResourceQuery(@Nullable TableRef table, int limit, String afterId)
   }
 
   private boolean covers(TableDefinition owner) {
-    return table == null
-        || (table.name().equals(owner.name())
-            && (table.account() == null || table.account().equals(owner.account())));
+    return table == null || table.name().equals(owner.name());
   }
 }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param requested the name or ARN as sent; responses that are keyed by table echo it
  * @param name the table name
- * @param account the ARN's account, or null if a name was sent; a table in another account is
- *     reported as not found
+ * @param account the ARN's account, or null if a name was sent; the dispatcher refuses any but the
+ *     caller's, so the engine goes by the name alone
  */
 public record TableRef(String requested, String name, @Nullable String account) {
   public TableRef {
@@ -20,12 +20,15 @@ public record TableRef(String requested, String name, @Nullable String account) 
     Objects.requireNonNull(name, "name");
   }
 
-  /** Parses a validated table name or ARN. */
+  /** Refers to a table by a name that no request has supplied. An ARN then finds no table. */
+  public static TableRef named(String name) {
+    return new TableRef(name, name, null);
+  }
+
+  /** Parses a request's table name or ARN. */
   public static TableRef of(String requested) {
     Matcher arn = TableNames.arn(requested);
-    return arn == null
-        ? new TableRef(requested, requested, null)
-        : new TableRef(requested, arn.group(3), arn.group(2));
+    return arn == null ? named(requested) : new TableRef(requested, arn.group(3), arn.group(2));
   }
 
   /**
@@ -35,11 +38,6 @@ public record TableRef(String requested, String name, @Nullable String account) 
   public static @Nullable TableRef owning(String arn) {
     int end = arn.indexOf('/', arn.indexOf('/') + 1);
     return end > 0 && TableNames.isArn(arn.substring(0, end)) ? of(arn.substring(0, end)) : null;
-  }
-
-  /** Returns false if this is the ARN of a table in another account. */
-  public boolean belongsTo(String owner) {
-    return account == null || account.equals(owner);
   }
 
   /** Returns the reference to a table by its ARN in a region. */

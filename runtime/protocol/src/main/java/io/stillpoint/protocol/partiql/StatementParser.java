@@ -4,7 +4,6 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.Syntax;
 import io.stillpoint.protocol.model.ReturnValues;
 import io.stillpoint.protocol.model.TableRef;
-import io.stillpoint.protocol.validation.TableNames;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -102,11 +101,11 @@ final class StatementParser {
 
   private TableRef table() {
     String name = clauses.name();
-    if (!TABLE_NAME.matcher(name).matches() && !TableNames.isArn(name)) {
-      throw ServiceException.invalidParameter(
-          "Table name '" + name + "' must satisfy regular expression pattern: " + TABLE_NAME);
+    if (!TABLE_NAME.matcher(name).matches()) {
+      throw ServiceException.validation(
+          "Table name should be within the length [3, 255] and only contain 'a-z', 'A-Z', '0-9', '-', '_', '.'.");
     }
-    return TableRef.of(name);
+    return TableRef.named(name);
   }
 
   private @Nullable Syntax where() {

@@ -226,7 +226,7 @@ public final class Seeder implements Seeds {
           Optional<TableStatus> status =
               tables
                   .findIfPresent(
-                      TableRef.of(name),
+                      TableRef.named(name),
                       CallContext.forBackground(ACCOUNT, TableData.defaultDeadline()))
                   .map(TableInfo::status);
           if (status.filter(UNSETTLED::contains).isPresent()) {

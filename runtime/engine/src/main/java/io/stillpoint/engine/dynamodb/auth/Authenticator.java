@@ -3,6 +3,7 @@ package io.stillpoint.engine.dynamodb.auth;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.engine.request.Request;
+import io.stillpoint.protocol.error.ServiceException;
 import org.jspecify.annotations.Nullable;
 
 /** Determines who sent a request. Implementations are thread-safe. */
@@ -30,6 +31,18 @@ public interface Authenticator {
    */
   default String claimedKey(@Nullable Envelope envelope) {
     return "";
+  }
+
+  /**
+   * Returns the region that a request is signed for, or an empty string. Verifies nothing, since a
+   * client may sign for any region.
+   */
+  static String signedRegion(@Nullable Envelope envelope) {
+    try {
+      return SignatureParser.parse(envelope).region();
+    } catch (ServiceException unsigned) {
+      return "";
+    }
   }
 
   /** Returns whether {@link #authenticate} may block. Once false, it stays false. */

@@ -41,6 +41,11 @@ record RequestSignature(
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final int DATE_LENGTH = "YYYYMMDD".length();
 
+  /** Returns the region in the scope, or an empty string if the credential is incomplete. */
+  String region() {
+    return scope.isEmpty() ? "" : scope.split("/", -1)[1];
+  }
+
   void checkForm() {
     if (!signedHeaders.contains("host")) {
       throw invalid("'Host' must be a 'SignedHeader' in the AWS Authorization.");

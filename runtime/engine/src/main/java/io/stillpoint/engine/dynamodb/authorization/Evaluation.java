@@ -88,10 +88,6 @@ final class Evaluation implements RequestContext {
     AccessRequest request =
         new AccessRequest(
             SERVICE + access.action(), access.arn(global.region(), caller.account()), this);
-    if (access.table() != null && !access.table().belongsTo(caller.account())) {
-      return new Verdict(
-          access, principal, request, new Decision.ImplicitDeny(Policy.Kind.IDENTITY));
-    }
     Decision decision =
         access.kind() == Access.Kind.ALL_TABLES
             ? deciding.evaluateForAllTables(request)

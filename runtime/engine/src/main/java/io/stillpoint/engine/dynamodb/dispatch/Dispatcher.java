@@ -10,7 +10,6 @@ import io.stillpoint.engine.backend.RequestSuspensions;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.dynamodb.Call;
-import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.authorization.Authorization;
 import io.stillpoint.engine.dynamodb.authorization.Authorizer;
@@ -253,10 +252,10 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
     }
 
     private Call parse() {
-      Operation operation = operations.get(request.operation());
+      operations.get(request.operation()); // An unsupported operation fails whatever its body.
       Json.Obj body = JsonReader.parse(plainBody(), memory);
       json = body;
-      return operation.parse(request.caller(), body);
+      return operations.parse(request.operation(), request.caller(), envelope, body);
     }
 
     private void parseAndAdmit() {

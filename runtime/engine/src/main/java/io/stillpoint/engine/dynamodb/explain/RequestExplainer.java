@@ -71,7 +71,7 @@ public final class RequestExplainer {
       Json.Obj body = JsonReader.parse(Bytes.utf8(json), memory);
       String name =
           operationName.map(RequestExplainer::named).orElseGet(() -> inferred(body)).apiName();
-      Call call = operations.get(name).parse(caller, body);
+      Call call = operations.parse(name, caller, null, body);
       Principal principal = requireNonNull(caller.principal());
       List<Check> checks =
           authorizer.explain(caller, call, deadline).stream()

@@ -246,7 +246,7 @@ public final class TableAdmin implements Tables {
     try {
       return operations
           .describeTable(
-              new TableRequest(TableRef.of(name)),
+              new TableRequest(TableRef.named(name)),
               CallContext.forBackground(account, Deadline.after(TIMEOUT)))
           .utf8();
     } catch (StorageException | ServiceException e) {
@@ -262,7 +262,7 @@ public final class TableAdmin implements Tables {
             () ->
                 finder
                     .findWithPending(
-                        TableRef.of(name),
+                        TableRef.named(name),
                         CallContext.forBackground(account, Deadline.after(TIMEOUT)))
                     .orElseThrow(() -> AdminException.tableNotFound(account, name)));
     TableDefinition definition = table.definition();

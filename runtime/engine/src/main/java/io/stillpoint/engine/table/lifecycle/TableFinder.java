@@ -70,9 +70,6 @@ public final class TableFinder {
   }
 
   private Optional<TableInfo> findPending(String account, TableRef ref, Deadline deadline) {
-    if (!ref.belongsTo(account)) {
-      return Optional.empty();
-    }
     if (registrations.isHanging()) {
       return lastKnownUpdate(account, ref.name());
     }
@@ -128,9 +125,7 @@ public final class TableFinder {
   }
 
   private Optional<TableInfo> findStored(String account, TableRef ref, Deadline deadline) {
-    if (!ref.belongsTo(account)) {
-      return Optional.empty();
-    }
+
     TableHandle cached = tables.validated(account, ref.name());
     if (cached != null) {
       // The cached route saves a registry read and works while the metadata store is unavailable.

@@ -77,12 +77,9 @@ class AuthorizationTest {
   }
 
   @Test
-  void buildsArnsFromServersRegion() {
+  void judgesArnAsTheTablesName() {
     Client client = with(owner, ALLOW_ALL, statement("Deny", "*", TABLES + "Music"));
-    assertDenied(
-        client,
-        "DescribeTable",
-        "{'TableName':'arn:aws-cn:dynamodb:cn-north-1:000000000000:table/Music'}");
+    assertDenied(client, "DescribeTable", "{'TableName':'" + TABLES + "Music'}");
   }
 
   @Test

@@ -110,6 +110,7 @@ public final class Server implements AutoCloseable {
             tables,
             deployment.get(WriteNotices.class),
             () -> INSTANCE,
+            () -> "us-east-1",
             Map.of(),
             timeout,
             clock,

@@ -107,12 +107,7 @@ class WholeEngineTest {
             "GetItem",
             "{'TableName':'arn:aws:dynamodb:us-east-1:000000000000:table/people',"
                 + "'Key':{'h':{'S':'a'}}}"));
-    assertEquals(
-        "ResourceNotFoundException: Requested resource not found",
-        client.fails(
-            "GetItem",
-            "{'TableName':'arn:aws:dynamodb:us-east-1:111111111111:table/people',"
-                + "'Key':{'h':{'S':'a'}}}"));
+
     client.ok("DeleteTable", "{'TableName':'people'}");
     awaitDeleted();
     assertEquals(
