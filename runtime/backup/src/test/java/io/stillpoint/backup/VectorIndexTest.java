@@ -209,6 +209,33 @@ class VectorIndexTest extends VerifyFixture {
   }
 
   @Test
+  void chargesReadsFourBytesPerDimension() {
+    // The item has 4,128 bytes as written, and 4,089 with the vector as floats.
+    String digits = "1." + "1".repeat(37);
+    write(5, vector(digits + " " + digits) + ",'x':{'S':'" + "x".repeat(4076) + "'}");
+    String get = "{'TableName':'Far','Key':{'k':{'N':'5'}},'ProjectionExpression':'k'}";
+    String select = "'Statement':'SELECT k FROM Far WHERE k = 5'";
+    BiFunction<String, String, String> units =
+        (operation, members) ->
+            client
+                .ok(operation, "{'ReturnConsumedCapacity':'TOTAL'," + members + "}")
+                .replaceFirst(".*?'CapacityUnits':([\\d.]+).*", "$1");
+    assertEquals("0.5", units.apply("GetItem", get.substring(1, get.length() - 1)));
+    assertEquals(
+        "0.5", units.apply("BatchGetItem", "'RequestItems':{'Far':{'Keys':[{'k':{'N':'5'}}]}}"));
+    assertEquals("2.0", units.apply("TransactGetItems", "'TransactItems':[{'Get':" + get + "}]"));
+    assertEquals("0.5", units.apply("ExecuteStatement", select));
+    assertEquals("0.5", units.apply("BatchExecuteStatement", "'Statements':[{" + select + "}]"));
+    assertEquals(
+        "2.0", units.apply("ExecuteTransaction", "'TransactStatements':[{" + select + "}]"));
+    assertEquals(
+        "0.5",
+        units.apply(
+            "Query",
+            "'TableName':'Far','KeyConditionExpression':'k = :k','ExpressionAttributeValues':{':k':{'N':'5'}}"));
+  }
+
+  @Test
   void comparesFilterNumbersAsDoubles() {
     String almostOne = "1.00000000000000000001";
     String largest = "9." + "9".repeat(37) + "E125";

@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.time.RequestTimer;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.memory.MemoryBudget;
+import io.stillpoint.protocol.model.ReturnConsumedCapacity;
 import java.util.function.Consumer;
 
 /**
@@ -20,18 +21,21 @@ public final class CallContext {
   private final Consumer<TableDefinition> guard;
   private final RequestTimer timer;
   private final MemoryBudget.Reservation memory;
+  private final boolean reportsCapacity;
 
   private CallContext(
       String account,
       Deadline deadline,
       Consumer<TableDefinition> guard,
       RequestTimer timer,
-      MemoryBudget.Reservation memory) {
+      MemoryBudget.Reservation memory,
+      boolean reportsCapacity) {
     this.account = account;
     this.deadline = deadline;
     this.guard = guard;
     this.timer = timer;
     this.memory = memory;
+    this.reportsCapacity = reportsCapacity;
   }
 
   /**
@@ -46,7 +50,7 @@ public final class CallContext {
       Consumer<TableDefinition> guard,
       RequestTimer timer,
       MemoryBudget.Reservation memory) {
-    return new CallContext(account, deadline, guard, timer, memory);
+    return new CallContext(account, deadline, guard, timer, memory, false);
   }
 
   /**
@@ -56,7 +60,12 @@ public final class CallContext {
    */
   public static CallContext forBackground(String account, Deadline deadline) {
     return new CallContext(
-        account, deadline, table -> {}, RequestTimer.OFF, MemoryBudget.NONE.newReservation());
+        account,
+        deadline,
+        table -> {},
+        RequestTimer.OFF,
+        MemoryBudget.NONE.newReservation(),
+        false);
   }
 
   /** Returns the account in which table names are resolved. */
@@ -89,11 +98,25 @@ public final class CallContext {
 
   /** Derives the context of a step that has a time limit of its own. */
   public CallContext withDeadline(Deadline other) {
-    return new CallContext(account, other, guard, timer, memory);
+    return new CallContext(account, other, guard, timer, memory, reportsCapacity);
   }
 
   /** Derives the context of one of a batch's concurrent parts. */
   public CallContext withMemory(MemoryBudget.Reservation part) {
-    return new CallContext(account, deadline, guard, timer, part);
+    return new CallContext(account, deadline, guard, timer, part, reportsCapacity);
+  }
+
+  /** Derives the context of a read whose client may have asked for its consumed capacity. */
+  public CallContext reporting(ReturnConsumedCapacity detail) {
+    return detail == ReturnConsumedCapacity.NONE
+        ? this
+        : new CallContext(account, deadline, guard, timer, memory, true);
+  }
+
+  /**
+   * Returns whether reads must find the size that DynamoDB bills, for which they decode vectors.
+   */
+  public boolean reportsCapacity() {
+    return reportsCapacity;
   }
 }

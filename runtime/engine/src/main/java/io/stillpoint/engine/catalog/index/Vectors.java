@@ -1,10 +1,18 @@
 package io.stillpoint.engine.catalog.index;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.format.entry.VectorEntry;
 import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.ItemSize;
+import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.VectorSchema;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.model.StoredItem;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +31,26 @@ public final class Vectors {
   public static boolean hasVector(VectorSchema schema, Map<String, AttributeValue> item) {
     AttributeValue value = item.get(schema.attribute());
     return value != null && problem(schema, value) == null;
+  }
+
+  /** Returns an item's size, in which a vector of an index counts four bytes per dimension. */
+  public static long billedSize(TableDefinition table, StoredItem item) {
+    long size = item.size();
+    List<String> counted = new ArrayList<>();
+    for (IndexDefinition index : table.maintainedIndexes()) {
+      VectorSchema vector = index.vector();
+      if (vector == null || counted.contains(vector.attribute())) {
+        continue;
+      }
+      Map<String, AttributeValue> attributes = item.attributes(Set.of(vector.attribute()));
+      if (hasVector(vector, attributes)) {
+        counted.add(vector.attribute());
+        size +=
+            (long) Float.BYTES * vector.dimensions()
+                - ItemSize.of(requireNonNull(attributes.get(vector.attribute())));
+      }
+    }
+    return size;
   }
 
   /** Validates the attributes named in {@code updated}, or all of them if it is null. */

@@ -39,7 +39,7 @@ public record BatchGetItemOperation(DataPlane engine) implements Operation {
         context ->
             engine
                 .reader()
-                .getBatch(lookups, context)
+                .getBatch(lookups, context.reporting(request.returnConsumedCapacity()))
                 .thenApply(items -> response(request, items)));
   }
 

@@ -1,21 +1,12 @@
 package io.stillpoint.engine.dynamodb.capacity;
 
-import static java.util.Objects.requireNonNull;
-
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.engine.catalog.index.IndexEntries;
 import io.stillpoint.engine.catalog.index.Vectors;
 import io.stillpoint.engine.item.write.WriteResult;
-import io.stillpoint.format.item.AttributeValue;
-import io.stillpoint.format.item.ItemSize;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.format.table.VectorSchema;
 import io.stillpoint.protocol.model.StoredItem;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -77,26 +68,7 @@ public final class WriteCapacity {
         : new ProjectedEntry(key, IndexEntries.projected(table, index, item));
   }
 
-  /** Returns an item's size, in which a vector of an index counts four bytes per dimension. */
   private static long size(TableDefinition table, @Nullable StoredItem item) {
-    if (item == null) {
-      return 0;
-    }
-    long size = item.size();
-    List<String> counted = new ArrayList<>();
-    for (IndexDefinition index : table.maintainedIndexes()) {
-      VectorSchema vector = index.vector();
-      if (vector == null || counted.contains(vector.attribute())) {
-        continue;
-      }
-      Map<String, AttributeValue> attributes = item.attributes(Set.of(vector.attribute()));
-      if (Vectors.hasVector(vector, attributes)) {
-        counted.add(vector.attribute());
-        size +=
-            (long) Float.BYTES * vector.dimensions()
-                - ItemSize.of(requireNonNull(attributes.get(vector.attribute())));
-      }
-    }
-    return size;
+    return item == null ? 0 : Vectors.billedSize(table, item);
   }
 }

@@ -49,7 +49,7 @@ public record GetItemOperation(DataPlane engine) implements Operation {
 
     @Override
     public CompletionStage<Bytes> run(CallContext context) {
-      return reader.get(lookup, context).thenApply(this::response);
+      return reader.get(lookup, context.reporting(returnCapacity)).thenApply(this::response);
     }
 
     private Bytes response(List<ReadItem> items) {

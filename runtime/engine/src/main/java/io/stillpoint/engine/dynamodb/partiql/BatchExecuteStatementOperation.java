@@ -47,7 +47,12 @@ public record BatchExecuteStatementOperation(
             parsed.stream().map(BatchEntry::bound).toList(),
             parsed.stream().map(BatchEntry::callPart).toList(),
             context ->
-                plan(entries, context).thenCompose(planned -> run(entries, capacity, context)));
+                plan(entries, context)
+                    .thenCompose(planned ->
+                        run(
+                            entries,
+                            capacity,
+                            context.reporting(request.returnConsumedCapacity()))));
     if (call.mixesReadsAndWrites()) {
       throw ServiceException.validation(
           "Read and write requests together in the same batch is not supported.");

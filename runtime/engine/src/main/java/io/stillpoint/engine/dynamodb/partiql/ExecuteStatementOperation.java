@@ -87,10 +87,11 @@ public record ExecuteStatementOperation(DataPlane engine, TableAccess access, St
       } else if (plan instanceof PointRead read) {
         return engine
             .reader()
-            .get(read.lookup(), context)
+            .get(read.lookup(), context.reporting(request.returnConsumedCapacity()))
             .thenApply(items -> response(read.result(items.get(0), capacity), capacity));
       }
-      return ((PagedSelect) plan).read(engine.ranges(), request, context);
+      return ((PagedSelect) plan)
+          .read(engine.ranges(), request, context.reporting(request.returnConsumedCapacity()));
     }
 
     /** Builds the response for a statement that yields one item's JSON, or null. */

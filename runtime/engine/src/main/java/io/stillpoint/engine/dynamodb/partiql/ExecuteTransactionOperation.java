@@ -112,7 +112,9 @@ public record ExecuteTransactionOperation(
         .thenCompose(reads ->
             engine
                 .reader()
-                .getTransaction(reads.stream().map(PointRead::lookup).toList(), context)
+                .getTransaction(
+                    reads.stream().map(PointRead::lookup).toList(),
+                    context.reporting(request.returnConsumedCapacity()))
                 .thenApply(items -> response(request, reads, items)));
   }
 

@@ -52,7 +52,7 @@ public record QueryOperation(DataPlane engine) implements Operation {
         context ->
             engine
                 .ranges()
-                .query(spec, keys, descending, context)
+                .query(spec, keys, descending, context.reporting(request.returnConsumedCapacity()))
                 .thenApply(page -> {
                   CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
                   capacity.addPage(spec, page);

@@ -47,7 +47,7 @@ public record ScanOperation(DataPlane engine) implements Operation {
         context ->
             engine
                 .ranges()
-                .scan(spec, segment, context)
+                .scan(spec, segment, context.reporting(request.returnConsumedCapacity()))
                 .thenApply(page -> {
                   CapacityReport capacity = new CapacityReport(request.returnConsumedCapacity());
                   capacity.addScanPage(spec, page, segment);

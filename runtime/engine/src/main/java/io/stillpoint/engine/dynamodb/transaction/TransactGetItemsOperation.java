@@ -33,7 +33,7 @@ public record TransactGetItemsOperation(DataPlane engine) implements Operation {
         context ->
             engine
                 .reader()
-                .getTransaction(lookups, context)
+                .getTransaction(lookups, context.reporting(request.returnConsumedCapacity()))
                 .thenApply(items -> response(request, items)));
   }
 

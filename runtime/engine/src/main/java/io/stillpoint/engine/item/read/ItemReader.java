@@ -13,7 +13,9 @@ import io.stillpoint.engine.backend.FanOut;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.catalog.index.Vectors;
 import io.stillpoint.engine.item.evaluation.ItemEvaluator;
+import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.ThrottledException;
 import io.stillpoint.protocol.error.TransactionCanceledException;
@@ -84,7 +86,7 @@ public final class ItemReader {
     MemoryBudget.Reservation memory = context.memory();
     long earlierBytes =
         Math.max(0, memory.bytes() - lookup.keys().size() * MemoryBudget.MAX_ITEM_BYTES);
-    TableAccess.Callback<List<Entry>> read =
+    TableAccess.Callback<Found> read =
         (table, storage) -> {
           List<ReadKey> keys = lookup.encode(table);
           meter.admitItems(table, lookup.keys());
@@ -94,17 +96,21 @@ public final class ItemReader {
               .thenApply(entries -> {
                 entries.forEach(
                     entry -> meter.chargeItem(table, sizeOf(entry), lookup.consistent(), false));
-                return entries;
+                return new Found(entries, i -> table);
               });
         };
     return access
         .withTable(lookup.table(), context, read)
-        .thenCompose(entries -> evaluate(entries, i -> lookup, context));
+        .thenCompose(found -> evaluate(found, i -> lookup, context));
   }
+
+  /** The entries of a read by key, and the table of each position. */
+  private record Found(List<Entry> entries, IntFunction<TableHandle> tables) {}
 
   /** Filters and projects each entry as the lookup for its position says. */
   private CompletionStage<List<ReadItem>> evaluate(
-      List<Entry> entries, IntFunction<KeyLookup> lookups, CallContext context) {
+      Found found, IntFunction<KeyLookup> lookups, CallContext context) {
+    List<Entry> entries = found.entries();
     long weight = 0;
     for (int i = 0; i < entries.size(); i++) {
       weight = Math.max(weight, lookups.apply(i).weight());
@@ -117,7 +123,13 @@ public final class ItemReader {
         () -> {
           List<ReadItem> items = new ArrayList<>(entries.size());
           for (int i = 0; i < entries.size(); i++) {
-            items.add(lookups.apply(i).evaluate(entries.get(i), context.deadline()));
+            Entry entry = entries.get(i);
+            ReadItem item = lookups.apply(i).evaluate(entry, context.deadline());
+            if (entry != null && context.reportsCapacity()) {
+              TableDefinition table = found.tables().apply(i).definition();
+              item = item.chargedAs(Vectors.billedSize(table, StoredItem.of(entry)));
+            }
+            items.add(item);
           }
           return items;
         });
@@ -247,7 +259,7 @@ public final class ItemReader {
     /** Adds items to {@code results} within the size limit, and returns whether all fit. */
     private synchronized boolean collect(List<ReadItem> items, List<ReadItem> results) {
       for (ReadItem item : items) {
-        itemBytes += item.size();
+        itemBytes += item.storedSize();
         if (itemBytes > MAX_BATCH_BYTES) {
           return false;
         }
@@ -270,7 +282,7 @@ public final class ItemReader {
       List<KeyLookup> lookups, CallContext context) {
     MemoryBudget.Reservation memory = context.memory();
     List<TableRef> refs = lookups.stream().map(KeyLookup::table).toList();
-    TableAccess.MultiTableCallback<List<Entry>> read =
+    TableAccess.MultiTableCallback<Found> read =
         (tables, storage) -> {
           List<ReadKey> keys = encode(lookups, tables);
           tables.values().forEach(table -> admit(table, lookups));
@@ -284,17 +296,18 @@ public final class ItemReader {
                       true,
                       true);
                 }
-                return entries;
+                return new Found(entries, i -> requireNonNull(tables.get(refs.get(i).name())));
               });
         };
     return access
         .withTables(refs, context, read)
-        .thenCompose(entries -> {
+        .thenCompose(found -> {
+          List<Entry> entries = found.entries();
           addItemSizes(0, entries);
           long storedBytes = requireWithinBudget(ReadOffloader.storedBytes(entries), memory);
           memory.cover(storedBytes);
           memory.resize(storedBytes);
-          return evaluate(entries, lookups::get, context);
+          return evaluate(found, lookups::get, context);
         });
   }
 

@@ -11,6 +11,8 @@ import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.catalog.CallContext;
+import io.stillpoint.engine.catalog.index.Vectors;
 import io.stillpoint.engine.item.evaluation.ItemEvaluator;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.model.StoredItem;
@@ -36,6 +38,7 @@ final class PageReader {
   private final ReadOffloader offloader;
   private final ItemEvaluator evaluator;
   private final KeyReadLimiter limiter;
+  private final CallContext context;
 
   /** The request's deadline. */
   private final Deadline deadline;
@@ -63,7 +66,7 @@ final class PageReader {
       ReadOffloader offloader,
       ItemEvaluator evaluator,
       KeyReadLimiter limiter,
-      Deadline deadline) {
+      CallContext context) {
     this.evaluator = evaluator;
     this.source = source;
     this.selection = ResultSelection.of(source, spec.select(), spec.filter(), spec.projection());
@@ -72,7 +75,8 @@ final class PageReader {
     this.storage = storage;
     this.offloader = offloader;
     this.limiter = limiter;
-    this.deadline = deadline;
+    this.context = context;
+    this.deadline = context.deadline();
   }
 
   /** Reads from the start of a range until the page is full. A null range yields an empty page. */
@@ -91,7 +95,7 @@ final class PageReader {
             return Stages.completed(toPage(range, segment));
           }
           PageReader again =
-              new PageReader(source, spec, storage, offloader, evaluator, limiter, deadline);
+              new PageReader(source, spec, storage, offloader, evaluator, limiter, context);
           again.readsValues = true;
           return again.read(range, memory);
         });
@@ -222,7 +226,7 @@ final class PageReader {
         new FetchedPage(source, requireNonNull(remaining), covered, entries, fetched).rows();
     for (int i = 0; i < rows.size() && !bounds.isFull(); i++) {
       FetchedPage.Row row = rows.get(i);
-      fetchedSizes.add(row.item().size());
+      fetchedSizes.add(billedSize(row.item()));
       add(row.entry(), row.item(), EntryHeader.read(row.entry().value()).size());
       endIfSlow(halfway);
     }
@@ -266,9 +270,15 @@ final class PageReader {
     Deadline halfway = halfway(deadline);
     for (int i = 0; i < entries.size() && !bounds.isFull(); i++) {
       StoredItem item = source.item(entries.get(i));
-      add(entries.get(i), item, item.size());
+      add(entries.get(i), item, readsValues && !source.isIndex() ? billedSize(item) : item.size());
       endIfSlow(halfway);
     }
+  }
+
+  private long billedSize(StoredItem item) {
+    return context.reportsCapacity()
+        ? Vectors.billedSize(source.table().definition(), item)
+        : item.size();
   }
 
   /** Ends the page while the next item still has as much time as the earlier ones have taken. */

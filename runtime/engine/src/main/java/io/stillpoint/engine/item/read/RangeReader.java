@@ -72,8 +72,7 @@ public final class RangeReader {
           }
           requireNonKeyFilter(source, spec.filter());
           PageReader reader =
-              new PageReader(
-                  source, spec, storage, offloader, evaluator, limiter, context.deadline());
+              new PageReader(source, spec, storage, offloader, evaluator, limiter, context);
           if (spec.requiresProjectedFilter() && source.isIndex() && spec.filter() != null) {
             source.coverage().checkFilter(spec.filter().attributes().mentioned());
           }
@@ -98,8 +97,7 @@ public final class RangeReader {
               new ScanOrderMarker(table.definition().lineage().scanOrderSince());
           KeyRange range = scanRange(source, marker.strip(spec.startKey()), segment);
           PageReader reader =
-              new PageReader(
-                  source, spec, storage, offloader, evaluator, limiter, context.deadline());
+              new PageReader(source, spec, storage, offloader, evaluator, limiter, context);
           meter.admitPage(table, source.index(), List.of());
           return reader
               .read(range, context.memory())

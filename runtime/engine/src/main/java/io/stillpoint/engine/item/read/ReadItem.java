@@ -14,8 +14,13 @@ import org.jspecify.annotations.Nullable;
  *     filter rejects it
  * @param size the DynamoDB size in bytes before projection, on which capacity is charged; 0 if the
  *     item does not exist
+ * @param storedSize the same with vectors counted as lists, to which the limits on responses apply
  */
-public record ReadItem(@Nullable Bytes json, long size) {
+public record ReadItem(@Nullable Bytes json, long size, long storedSize) {
+  ReadItem(@Nullable Bytes json, long size) {
+    this(json, size, size);
+  }
+
   /** Projects an item. A null item is absent, and a null projection selects all attributes. */
   static ReadItem of(
       @Nullable StoredItem item, @Nullable Projection projection, Deadline deadline) {
@@ -24,6 +29,10 @@ public record ReadItem(@Nullable Bytes json, long size) {
     }
     Bytes json = projection == null ? item.json() : projection.apply(item.json(), deadline);
     return new ReadItem(json, item.size());
+  }
+
+  ReadItem chargedAs(long billedSize) {
+    return new ReadItem(json, billedSize, storedSize);
   }
 
   /** Returns the JSON of an item that {@link #exists}. */
