@@ -211,8 +211,15 @@ class ItemOperationsTest {
     String deep = "{'L':[".repeat(32) + "]}".repeat(32);
     server.ok("UpdateItem", set.replace("SET q", "SET w").formatted(deep));
     assertEquals(
-        "ValidationException: Nesting Levels have exceeded supported limits: Attributes in the item"
-            + " have nested levels beyond supported limit",
+        "ValidationException: Nesting Levels have exceeded supported limits",
         server.fails("UpdateItem", set.replace("SET q", "SET q.d").formatted(deep)));
+    // A value may have one level more than an item, as long as it is only compared.
+    String deeper = "{'L':[" + deep + "]}";
+    assertEquals(
+        "ValidationException: Nesting Levels have exceeded supported limits",
+        server.fails("UpdateItem", set.formatted(deeper)));
+    server.ok(
+        "UpdateItem",
+        set.replace("SET q = :q", "REMOVE w','ConditionExpression':'w <> :q").formatted(deeper));
   }
 }

@@ -202,8 +202,7 @@ class QueryAndScanTest {
         "ValidationException: The provided starting key is invalid",
         server.fails("Query", query("h = :h", a, ",'ExclusiveStartKey':{'h':{'S':'a'}}}")));
     assertEquals(
-        "ValidationException: The provided starting key is invalid: The provided key element does"
-            + " not match the schema",
+        "ValidationException: The provided starting key is invalid",
         server.fails("Scan", "{'TableName':'tab','ExclusiveStartKey':{'h':{'S':'a'}}}"));
   }
 
