@@ -59,7 +59,7 @@ class TableAttributesTest extends TablePathsFixture {
   /**
    * What the new table has: the source's value ("kept"), that value only after the load ("late"),
    * another value ("new"), or the default ("-"). "pitr" is a point-in-time restore, and "reset" a
-   * seed without a job.
+   * seed without a job. A resource policy is new if its revision is.
    */
   private static final String EXPECTED =
       """
@@ -68,7 +68,7 @@ class TableAttributesTest extends TablePathsFixture {
       beforeUpdate                   -       -    -        -      -    -     -
       billingMode                    kept    kept kept     kept   kept kept  kept
       changeLog.recoveryDays         -       -    late     -      late kept  late
-      changeLog.streams.policy       -       -    late     -      -    -     -
+      changeLog.streams.policy       -       -    late     -      new  new   -
       changeLog.streams.shards       -       -    late     new    new  new   new
       changeLog.streams.tags         -       -    late     -      -    -     -
       changeLog.streams.viewType     -       -    late     late   late kept  late
@@ -89,7 +89,7 @@ class TableAttributesTest extends TablePathsFixture {
       migration                      -       -    -        -      -    -     -
       pausedTtl                      -       -    new      -      -    -     -
       recoveredFrom                  -       -    new      -      -    -     -
-      resourcePolicy                 -       -    kept     kept   kept kept  -
+      resourcePolicy                 -       -    kept     new    new  new   -
       restore                        new     new  new      -      -    -     -
       tableClass                     kept    kept kept     kept   kept kept  kept
       tags                           -       -    late     late   kept kept  kept
@@ -198,7 +198,8 @@ class TableAttributesTest extends TablePathsFixture {
     Map<String, TableDefinition> sources = new HashMap<>();
     for (String name : SAMPLES.keySet()) {
       String members = SAMPLES.get(name);
-      String seed = String.join(",", members, TTL, RECOVERY);
+      String streamPolicy = "'OLD_IMAGE','ResourcePolicy':{'PolicyDocument':" + POLICY + "}";
+      String seed = String.join(",", members.replace("'OLD_IMAGE'", streamPolicy), TTL, RECOVERY);
       TableDefinition source = createSample(name, members);
       sources.put(name, source);
       observe("restore", source, restore(name, name + "Restore"));

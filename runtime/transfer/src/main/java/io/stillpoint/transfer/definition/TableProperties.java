@@ -50,7 +50,21 @@ record TableProperties(Consumer<String> notes) {
         .ifPresent(change ->
             changes.add(
                 validate(change, UpdateContinuousBackups.SHAPE, UpdateContinuousBackups::from)));
-    return new Definition(id, properties.place(), request, List.copyOf(changes));
+    return new Definition(
+        id, properties.place(), request, List.copyOf(changes), streamPolicy(table));
+  }
+
+  private Optional<String> streamPolicy(Node table) {
+    Node stream = table.get("StreamSpecification");
+    return Optional.of(stream.get("ResourcePolicy"))
+        .filter(policy -> policy.isPresent() && isEnabled(stream).flag())
+        .map(new PolicyDocument(notes)::toText)
+        .filter(Node::isPresent)
+        .map(Node::text);
+  }
+
+  private static Node isEnabled(Node stream) {
+    return stream.get("StreamEnabled").or(Boolean.toString(stream.has("StreamViewType")));
   }
 
   private <T> T validate(Node request, Shape.Struct shape, Function<Json.Obj, T> decoder) {
@@ -130,14 +144,15 @@ record TableProperties(Consumer<String> notes) {
   }
 
   private Node stream(Node stream) {
-    Node enabled = stream.get("StreamEnabled").or(Boolean.toString(stream.has("StreamViewType")));
+    Node enabled = isEnabled(stream);
     Node explicit =
-        skip(
-                skip(stream, "Tags", "a seed does not tag streams"),
-                "ResourcePolicy",
-                "a seed gives streams no policy")
-            .with("StreamEnabled", enabled);
-    return enabled.flag() ? explicit : skip(explicit, "StreamViewType", "the stream is off");
+        skip(stream, "Tags", "a seed does not tag streams").with("StreamEnabled", enabled);
+    return enabled.flag()
+        ? explicit.without("ResourcePolicy")
+        : skip(
+            skip(explicit, "StreamViewType", "the stream is off"),
+            "ResourcePolicy",
+            "the stream is off");
   }
 
   private Node encryption(Node given) {

@@ -137,6 +137,7 @@ record Seed(List<SeedTable> tables, List<String> notes) {
       return new SeedTable(
           table.request(),
           table.changes(),
+          table.streamPolicy(),
           paths,
           paths.stream().mapToLong(path -> countValid(path, defined)).sum());
     } catch (ServiceException e) {

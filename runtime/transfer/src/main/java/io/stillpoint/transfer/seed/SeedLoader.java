@@ -19,8 +19,13 @@ import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TablePath;
 import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.model.CreateTable;
+import io.stillpoint.protocol.model.PolicyRequest;
+import io.stillpoint.protocol.model.StreamRef;
 import io.stillpoint.protocol.model.TableChange;
+import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.transfer.definition.Parameters;
 import io.stillpoint.transfer.files.ItemRange;
 import io.stillpoint.transfer.files.ItemSource;
@@ -47,8 +52,8 @@ record SeedLoader(
   /** Reads and validates a whole seed, and changes nothing. */
   Seed read(List<Path> paths) {
     Seed seed = Seed.read(paths, new Parameters(lookup.region(), parameters), this::define);
-    if (seed.tables().stream()
-        .anyMatch(table -> ChangeLogSettings.of(define(table)).hasRecovery())) {
+    List<TableDefinition> defined = seed.tables().stream().map(this::define).toList();
+    if (defined.stream().anyMatch(table -> ChangeLogSettings.of(table).hasRecovery())) {
       seedJobs.requireWritableStore();
     }
     return seed;
@@ -63,7 +68,23 @@ record SeedLoader(
     for (TableChange change : seed.changes()) {
       table = tables.applyToNew(table, change);
     }
-    return table;
+    return seed.streamPolicy().isEmpty()
+        ? table
+        : withStreamPolicy(table, seed.streamPolicy().get());
+  }
+
+  private TableDefinition withStreamPolicy(TableDefinition table, String policy) {
+    String label = ChangeLogSettings.of(table).enabledStream().orElseThrow().label();
+    String arn = new StreamRef(TableRef.of(lookup.region(), table), label).arn();
+    try {
+      return tables.applyToNew(
+          table,
+          PolicyRequest.fromPut(
+              new Json.Obj(
+                  Map.of("ResourceArn", new Json.Str(arn), "Policy", new Json.Str(policy)))));
+    } catch (ServiceException e) {
+      throw new AdminException("The stream of the table '" + table.name() + "': " + e.getMessage());
+    }
   }
 
   private static TableDefinition finished(TableDefinition table) {

@@ -41,6 +41,7 @@ public final class Authorizer {
   private final InstantSource clock;
   private final Supplier<String> region;
   private final ResourcePolicies resourcePolicies = new ResourcePolicies();
+  private final RecentLookups lookups = new RecentLookups();
 
   public Authorizer(
       TableDirectory tables,
@@ -97,7 +98,8 @@ public final class Authorizer {
         evaluation.require();
         guarded.add(new Guarded(access, cached, evaluation.neededDefinition()));
       } catch (ServiceException refusal) {
-        if (evaluation.neededDefinition()) {
+        if (evaluation.neededDefinition()
+            || (evaluation.lacksGrant() && !isFresh(global, call, access, cached))) {
           guarded.add(new Guarded(access, null, true));
         } else {
           denyPartOrThrow(refusal);
@@ -105,6 +107,14 @@ public final class Authorizer {
       }
     }
     return bind(global, call, guarded);
+  }
+
+  /** Only the lookups of calls that do not block update the cache. */
+  private boolean isFresh(
+      GlobalContext global, Call call, Access access, @Nullable TableDefinition cached) {
+    return cached != null
+        && !call.isBlocking()
+        && lookups.contains(global, requireNonNull(access.table()));
   }
 
   private boolean hasCachedPolicy(String account, Call call) {
@@ -248,18 +258,21 @@ public final class Authorizer {
               access.table() == null
                   ? Optional.empty()
                   : read.computeIfAbsent(
-                      access.table().name(), name -> latest(call, access, context));
+                      access.table().name(), name -> latest(global, call, access, context));
           return evaluation(global, access, table.orElse(null));
         });
   }
 
-  private Optional<TableDefinition> latest(Call call, Access access, CallContext context) {
+  private Optional<TableDefinition> latest(
+      GlobalContext global, Call call, Access access, CallContext context) {
     try {
       if (call.isBlocking()) {
         return finder.find(access, context);
       }
-      return Optional.of(
-          tables.latest(requireNonNull(access.table()).name(), context).definition());
+      TableRef table = requireNonNull(access.table());
+      TableDefinition found = tables.latest(table.name(), context).definition();
+      lookups.add(global, table);
+      return Optional.of(found);
     } catch (ServiceException e) {
       if (e.type() != ErrorType.RESOURCE_NOT_FOUND) {
         throw e;

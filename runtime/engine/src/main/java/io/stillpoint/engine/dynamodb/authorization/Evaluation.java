@@ -34,6 +34,7 @@ final class Evaluation implements RequestContext {
   private List<RequestContext> alternatives = List.of();
   private int current;
   private boolean neededDefinition;
+  private boolean lacksGrant;
 
   /**
    * Creates an evaluation.
@@ -92,8 +93,7 @@ final class Evaluation implements RequestContext {
         access.kind() == Access.Kind.ALL_TABLES
             ? deciding.evaluateForAllTables(request)
             : deciding.evaluate(request);
-    // A resource policy could grant what the caller's own policies leave out.
-    neededDefinition |=
+    lacksGrant =
         access.isInDefinition()
             && decision instanceof Decision.ImplicitDeny(Policy.Kind kind, _)
             && kind == Policy.Kind.IDENTITY;
@@ -108,7 +108,12 @@ final class Evaluation implements RequestContext {
     }
   }
 
-  /** Returns false if only a Deny in a resource policy could have changed the outcome. */
+  /** Returns whether the access was denied, but a resource policy could allow it. */
+  boolean lacksGrant() {
+    return lacksGrant;
+  }
+
+  /** Returns false if the outcome is the same for every definition without a resource policy. */
   boolean neededDefinition() {
     return neededDefinition;
   }

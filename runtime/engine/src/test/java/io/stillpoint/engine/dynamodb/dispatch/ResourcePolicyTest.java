@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.access.BuiltInPolicies;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Items;
@@ -22,8 +23,10 @@ import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Role;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.protocol.json.JsonFields;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -142,11 +145,36 @@ class ResourcePolicyTest {
   void grantsWhatCallersOwnPoliciesLeaveOut() {
     REQUESTS.forEach(request -> {
       attach(rule("Allow", APP, "*"));
+      server.engine.clock.advance(Duration.ofSeconds(1));
       assertAllowed(stranger, request.getKey(), request.getValue());
       server.client.ok("Scan", NAME);
       other.client.ok("DeleteResourcePolicy", OWN);
       assertDenied(stranger, request.getKey(), request.getValue());
     });
+  }
+
+  @Test
+  void looksForNewGrantOncePerSecond() {
+    AtomicInteger lookups = new AtomicInteger();
+    StorageEngine counting =
+        ApiServer.intercept(
+            StorageEngine.class,
+            far.storage(),
+            (method, arguments) -> {
+              if (method.equals("describe")
+                  && Thread.currentThread().getName().startsWith("stillpoint-call")) {
+                lookups.incrementAndGet();
+              }
+            });
+    try (ApiServer counted = new ApiServer(home, home.coordination(), counting)) {
+      counted.client.ok("Scan", NAME);
+      Client denied = with(counted.client, statement("Allow", "ListTables", "*"));
+      lookups.set(0);
+      for (int i = 0; i < 20; i++) {
+        assertDenied(denied, "GetItem", KEY);
+      }
+      assertEquals(1, lookups.get());
+    }
   }
 
   @Test
