@@ -17,6 +17,11 @@ import io.stillpoint.format.item.Strings;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.protocol.validation.Constraint;
+import io.stillpoint.protocol.validation.Fault;
+import io.stillpoint.protocol.validation.FaultException;
+import io.stillpoint.protocol.validation.Shape;
+import io.stillpoint.protocol.validation.Violation;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -97,7 +102,7 @@ record ArnResolver(Supplier<String> serverRegion) {
     if (table != null) {
       ArnFault.find(table.requested(), isLocalRegion)
           .ifPresent(fault -> {
-            throw ServiceException.validation(describe(member, fault));
+            throw refusal(member, fault);
           });
     }
     return table;
@@ -108,43 +113,37 @@ record ArnResolver(Supplier<String> serverRegion) {
     return table.account() == null ? TableRef.owning(arn) : table;
   }
 
-  private static String describe(TableMember member, ArnFault fault) {
+  private static ServiceException refusal(TableMember member, ArnFault fault) {
     String arn = Strings.abbreviate(member.text(), MAX_ARN_LENGTH);
-    String path = member.path().get();
     return switch (member.kind()) {
-      case ITEMS -> violation("'" + arn + "' at '" + uncapitalize(path) + "'", fault.message());
+      case ITEMS -> violation(member, arn, fault.message());
       case BATCH ->
           violation(
-              "at '" + path + "'",
+              member,
+              arn,
               "Map keys must satisfy constraint: [Valid resource name or resource arn must be"
                   + " given. Valid resource arn format is "
                   + ArnFault.TEMPLATE
                   + "]");
       case TABLE ->
           fault == ArnFault.FORMAT
-              ? violation("'" + arn + "' at '" + uncapitalize(path) + "'", fault.message())
-              : "1 validation error detected: " + fault.message() + " in '" + arn + "'";
-      case RESOURCE -> "Invalid TableArn: Invalid ResourceArn provided as input " + arn;
-      case STREAM -> "Invalid StreamArn";
+              ? violation(member, arn, fault.message())
+              : ServiceException.validation(
+                  "1 validation error detected: " + fault.message() + " in '" + arn + "'");
+      case RESOURCE ->
+          ServiceException.validation(
+              "Invalid TableArn: Invalid ResourceArn provided as input " + arn);
+      case STREAM -> ServiceException.validation("Invalid StreamArn");
     };
   }
 
-  private static String violation(String subject, String constraint) {
-    return "1 validation error detected: Value "
-        + subject
-        + " failed to satisfy constraint: "
-        + constraint;
-  }
-
-  /** Begins each name in a path with a small letter. */
-  private static String uncapitalize(String path) {
-    StringBuilder result = new StringBuilder(path);
-    for (int i = 0; i < path.length(); i++) {
-      if (i == 0 || path.charAt(i - 1) == '.') {
-        result.setCharAt(i, Character.toLowerCase(path.charAt(i)));
-      }
-    }
-    return result.toString();
+  private static ServiceException violation(TableMember member, String arn, String message) {
+    Constraint broken = new Constraint(Constraint.Kind.CONTENT, message, _ -> false, List.of());
+    return new FaultException(
+        new Fault.Violations(
+            List.of(
+                new Violation(
+                    member.path().get(), new Json.Str(arn), Shape.Scalar.STRING, broken))));
   }
 
   private static boolean isForeign(TableRef table, Caller caller) {

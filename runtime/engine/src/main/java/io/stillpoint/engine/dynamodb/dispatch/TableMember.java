@@ -2,18 +2,19 @@ package io.stillpoint.engine.dynamodb.dispatch;
 
 import io.stillpoint.engine.request.ApiOperation;
 import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.Violation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
  * A member of a request that names an existing or new table, or one of its streams.
  *
  * @param text the name or ARN, not yet validated
- * @param path supplies the member's place in the request, as in {@code
- *     TransactItems.1.member.Put.TableName}
+ * @param path supplies the member's place in the request, which only an error needs
  */
-record TableMember(Kind kind, String text, Supplier<String> path) {
+record TableMember(Kind kind, String text, Supplier<Violation.Path> path) {
   private static final List<String> READS = List.of("Get");
   private static final List<String> WRITES = List.of("ConditionCheck", "Put", "Delete", "Update");
 
@@ -112,9 +113,18 @@ record TableMember(Kind kind, String text, Supplier<String> path) {
     return text.startsWith("arn:");
   }
 
+  private static Violation.Path path(String... names) {
+    Violation.Path path = null;
+    for (String name : names) {
+      path =
+          new Violation.Path(path, name, Character.toLowerCase(name.charAt(0)) + name.substring(1));
+    }
+    return Objects.requireNonNull(path);
+  }
+
   private static List<TableMember> member(Kind kind, Json.Obj parent, String name) {
     return parent.get(name) instanceof Json.Str text
-        ? List.of(new TableMember(kind, text.value(), () -> name))
+        ? List.of(new TableMember(kind, text.value(), () -> path(name)))
         : List.of();
   }
 
@@ -122,7 +132,7 @@ record TableMember(Kind kind, String text, Supplier<String> path) {
     List<TableMember> members = new ArrayList<>();
     if (body.get("RequestItems") instanceof Json.Obj tables) {
       for (String table : tables.members().keySet()) {
-        members.add(new TableMember(Kind.BATCH, table, () -> "RequestItems"));
+        members.add(new TableMember(Kind.BATCH, table, () -> path("RequestItems")));
       }
     }
     return members;
@@ -138,8 +148,8 @@ record TableMember(Kind kind, String text, Supplier<String> path) {
         if (items.get(i) instanceof Json.Obj item
             && item.get(name) instanceof Json.Obj action
             && action.get("TableName") instanceof Json.Str table) {
-          Supplier<String> path =
-              () -> "TransactItems." + position + ".member." + name + ".TableName";
+          Supplier<Violation.Path> path =
+              () -> path("TransactItems", position + ".member", name, "TableName");
           members.add(new TableMember(Kind.ITEMS, table.value(), path));
         }
       }
