@@ -219,11 +219,23 @@ class ServiceModelIT {
       return "Not implemented";
     }
     if (AWS_ONLY.matcher(operation).find()) {
-      return response.contains(operation) && response.contains("is not supported")
-          ? "AWS only: rejected"
-          : "AWS only: reports off";
+      return isRejected(operation) ? "AWS only: rejected" : "AWS only: reports off";
     }
     return "Supported";
+  }
+
+  /** Tries to turn a feature on for a table that exists. */
+  private static boolean isRejected(String operation) throws Exception {
+    String request =
+        """
+        {"TableName":"present","GlobalTableName":"present","ContributorInsightsAction":"ENABLE",
+        "StreamArn":"arn:aws:kinesis:us-east-1:000000000000:stream/changes",
+        "BillingMode":"PAY_PER_REQUEST","KeySchema":[{"AttributeName":"k","KeyType":"HASH"}],
+        "AttributeDefinitions":[{"AttributeName":"k","AttributeType":"S"}]}
+        """;
+    raw.send("CreateTable", request);
+    String response = raw.send(operation, request).body();
+    return response.contains(operation) && response.contains("is not supported");
   }
 
   private static boolean isRejectedByName(Leaf leaf, String response) {

@@ -75,7 +75,7 @@ class StreamsIT {
         assertEquals(
             records.get(2).dynamodb().sequenceNumber(),
             consumer.describe().shards().get(0).sequenceNumberRange().endingSequenceNumber());
-        arns.add(consumer.arn);
+        arns.addFirst(consumer.arn);
         assertEquals(arns, listOneByOne(consumer.streams, table.name()));
       }
     }

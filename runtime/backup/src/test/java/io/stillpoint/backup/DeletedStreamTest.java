@@ -39,7 +39,7 @@ class DeletedStreamTest extends BackupFixture {
     server.put(TABLE, 2, "second");
     assertEquals(List.of("1"), drain(early));
     assertEquals(
-        List.of(first, second), values("StreamArn", server.client.ok("ListStreams", "{}")));
+        List.of(second, first), values("StreamArn", server.client.ok("ListStreams", "{}")));
     deleteTable();
 
     server.engine.clock.advance(Duration.ofHours(23));
@@ -51,13 +51,13 @@ class DeletedStreamTest extends BackupFixture {
     assertEquals(
         "{'Tags':[]}", server.client.ok("ListTagsOfResource", "{'ResourceArn':'" + first + "'}"));
     assertEquals(
-        List.of(first),
+        List.of(second),
         values("LastEvaluatedStreamArn", server.client.ok("ListStreams", "{'Limit':1}")));
     assertEquals(
-        List.of(second),
+        List.of(first),
         values(
             "StreamArn",
-            server.client.ok("ListStreams", "{'ExclusiveStartStreamArn':'" + first + "'}")));
+            server.client.ok("ListStreams", "{'ExclusiveStartStreamArn':'" + second + "'}")));
     assertEquals(List.of(), server.engine.deployment.inventory.find(table -> true));
     assertContains(
         "AccessDenied",
@@ -67,7 +67,7 @@ class DeletedStreamTest extends BackupFixture {
     server.engine.clock.advance(Duration.ofHours(2));
     assertContains(
         "ResourceNotFound", server.client.fails("DescribeStream", "{'StreamArn':'" + first + "'}"));
-    assertContains("ResourceNotFound", server.client.fails("ListStreams", NAME));
+    assertEquals("{'Streams':[]}", server.client.ok("ListStreams", NAME));
     server.engine.clock.advance(Duration.ofMinutes(10));
     server.engine.clock.advanceUntil(
         "the storage is reclaimed", Duration.ofSeconds(1), () -> backend.tables().isEmpty());

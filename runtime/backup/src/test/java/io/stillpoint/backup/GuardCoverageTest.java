@@ -30,10 +30,10 @@ class GuardCoverageTest extends BackupFixture {
   private static final String EXEMPT =
       String.join(
           "|",
-          "List(?!Tags).*",
+          "List(?!Tags|Contributor).*",
           "Describe(Limits|Endpoints|Backup|Export|Import)",
           "CreateTable|ImportTable|DeleteBackup|RestoreTableFromBackup|Reset",
-          ".*(GlobalTable|AutoScaling|Bulk).*|(Enable|Disable|Update)Kinesis.*");
+          ".*(GlobalTable|AutoScaling|Bulk).*");
 
   /** Each operation ignores the members that it does not know. */
   private static final String MEMBERS =

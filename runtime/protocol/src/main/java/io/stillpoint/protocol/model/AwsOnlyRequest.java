@@ -22,9 +22,26 @@ public record AwsOnlyRequest(TableRef table, @Nullable String indexName, @Nullab
           Shapes.LIMIT,
           Shape.member("MaxResults", Shape.Scalar.INTEGER, Constraint.atMost(100)));
 
-  /** Validates ListGlobalTables or ListContributorInsights, or throws DynamoDB's error. */
-  public static void checkListing(Json.Obj request) {
-    Input.validate(request, LIST_SHAPE);
+  private static final Shape.Struct DESTINATION_SHAPE =
+      Shape.struct("KinesisStreamingDestinationInput", Shapes.TABLE_NAME, StreamRef.MEMBER);
+
+  /** A request that enables, updates or disables a table's Kinesis destination. */
+  public record Destination(TableRef table, String streamArn) {
+    /** Validates and decodes a request body, or throws DynamoDB's error. */
+    public static Destination from(Json.Obj request) {
+      Input input = Input.validate(request, DESTINATION_SHAPE);
+      return new Destination(input.table("TableName"), input.requiredText("StreamArn"));
+    }
+  }
+
+  /**
+   * Validates ListGlobalTables or ListContributorInsights, or throws DynamoDB's error.
+   *
+   * @return the table that the request names, or null
+   */
+  public static @Nullable TableRef checkListing(Json.Obj request) {
+    Input input = Input.validate(request, LIST_SHAPE);
+    return input.has("TableName") ? input.table("TableName") : null;
   }
 
   /**

@@ -6,10 +6,9 @@ import static io.stillpoint.protocol.validation.Constraint.minLength;
 import static io.stillpoint.protocol.validation.Constraint.present;
 import static io.stillpoint.protocol.validation.Shape.string;
 
-import io.stillpoint.protocol.error.ErrorType;
-import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
+import io.stillpoint.protocol.validation.TypeCheck;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -34,13 +33,9 @@ final class BackupShapes {
 
   /** Decodes epoch seconds, or returns null if the member is absent. */
   static @Nullable Instant time(Input input, String name) {
-    if (!input.has(name)) {
-      return null;
-    }
-    if (input.object().get(name) instanceof Json.Num seconds) {
-      return Instant.ofEpochMilli(Math.round(Double.parseDouble(seconds.text()) * 1000));
-    }
-    throw new ServiceException(
-        ErrorType.SERIALIZATION, name + " must be a number of seconds since the epoch");
+    TypeCheck.check(input.object(), Shape.struct("Input", Shape.member(name, Shape.Scalar.DATE)));
+    return input.object().get(name) instanceof Json.Num seconds
+        ? Instant.ofEpochMilli(Math.round(Double.parseDouble(seconds.text()) * 1000))
+        : null;
   }
 }

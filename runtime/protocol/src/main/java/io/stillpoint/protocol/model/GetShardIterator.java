@@ -59,12 +59,18 @@ public record GetShardIterator(
     Instant timestamp = BackupShapes.time(new Input(request), "Timestamp");
     Input input = Input.validate(request, SHAPE);
     Type type = input.requiredEnumValue("ShardIteratorType", Type.class);
-    if ((timestamp != null) != (type == Type.AT_TIMESTAMP)) {
-      throw ServiceException.validation(
-          "Timestamp must be specified for AT_TIMESTAMP, and for no other ShardIteratorType");
+    if (type == Type.AT_TIMESTAMP && (timestamp == null || !timestamp.isAfter(Instant.EPOCH))) {
+      throw ServiceException.invalidParameter(
+          "Valid timestamp must be provided when the iterator type is AT_TIMESTAMP");
     }
-    if (input.has("SequenceNumber")
-        != (type == Type.AT_SEQUENCE_NUMBER || type == Type.AFTER_SEQUENCE_NUMBER)) {
+    if (type != Type.AT_TIMESTAMP && timestamp != null) {
+      throw superfluous("Timestamp");
+    }
+    boolean byNumber = type == Type.AT_SEQUENCE_NUMBER || type == Type.AFTER_SEQUENCE_NUMBER;
+    if (!byNumber && input.has("SequenceNumber")) {
+      throw superfluous("SequenceNumber");
+    }
+    if (byNumber && !input.has("SequenceNumber")) {
       throw ServiceException.validation(
           "Must either specify (1) AT_SEQUENCE_NUMBER or AFTER_SEQUENCE_NUMBER and a SequenceNumber or (2) TRIM_HORIZON or LATEST and no SequenceNumber");
     }
@@ -74,5 +80,10 @@ public record GetShardIterator(
         type,
         input.text("SequenceNumber"),
         timestamp);
+  }
+
+  private static ServiceException superfluous(String member) {
+    return ServiceException.invalidParameter(
+        member + " should not be passed for this iterator type");
   }
 }

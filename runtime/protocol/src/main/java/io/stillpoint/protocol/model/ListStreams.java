@@ -9,6 +9,7 @@ import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,10 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record ListStreams(@Nullable TableRef table, @Nullable StreamRef exclusiveStart, int limit) {
   private static final int MAX_LIMIT = 100;
+  private static final Pattern TABLE_NAME = Pattern.compile("[a-zA-Z0-9_.-]{3,255}");
   private static final Shape.Struct SHAPE =
       Shape.struct(
           "ListStreamsInput",
-          Shapes.optionalName("TableName"),
+          string("TableName"),
           member("Limit", Shape.Scalar.INTEGER, atLeast(1), atMost(MAX_LIMIT)),
           string("ExclusiveStartStreamArn", minLength(37), maxLength(1024)));
 
@@ -34,6 +36,11 @@ public record ListStreams(@Nullable TableRef table, @Nullable StreamRef exclusiv
    */
   public static ListStreams from(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
+    if (input.has("TableName") && !TABLE_NAME.matcher(input.requiredText("TableName")).matches()) {
+      // DynamoDB says this whatever is wrong with the name, even of an ARN.
+      throw Input.invalid(
+          "TableName must be at least 3 characters long and at most 255 characters long");
+    }
     String start = input.text("ExclusiveStartStreamArn");
     return new ListStreams(
         input.has("TableName") ? input.table("TableName") : null,

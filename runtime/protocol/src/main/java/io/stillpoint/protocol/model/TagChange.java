@@ -3,6 +3,7 @@ package io.stillpoint.protocol.model;
 import static io.stillpoint.protocol.validation.Shape.member;
 import static io.stillpoint.protocol.validation.Shape.string;
 
+import io.stillpoint.format.item.Strings;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.Shape;
@@ -29,6 +30,11 @@ public record TagChange(
     Json.Obj body)
     implements TableChange {
   static final Shape TAGS = Shape.list(Shape.element("Tag", string("Key"), string("Value")));
+
+  /** The limits per table or stream (Developer Guide, "Tagging restrictions in DynamoDB"). */
+  private static final int MAX_TAGS = 50;
+
+  private static final int MAX_BYTES = 10 * 1024;
 
   private static final String CHARACTER = "[\\p{L}\\p{Z}\\p{N}_.:/=+@-]";
   private static final Pattern KEY = Pattern.compile(CHARACTER + "{1,128}");
@@ -86,7 +92,23 @@ public record TagChange(
         throw Input.invalid("Duplicate Tag Keys provided as input: Duplicate Tag Key found " + key);
       }
     }
+    checkLimits(tags);
     return Collections.unmodifiableMap(tags);
+  }
+
+  /** Checks the tags of a request, or all that a table or stream would have afterward. */
+  public static void checkLimits(Map<String, String> tags) {
+    if (tags.size() > MAX_TAGS) {
+      throw Input.invalid("Number of Tags exceed the current limit for the provided ResourceArn");
+    }
+    int bytes =
+        tags.entrySet().stream()
+            .mapToInt(tag -> Strings.utf8Length(tag.getKey() + tag.getValue()))
+            .sum();
+    if (bytes > MAX_BYTES) {
+      throw Input.invalid(
+          "Tag set size " + bytes + " bytes is above max size limit of " + MAX_BYTES + " bytes");
+    }
   }
 
   private static void checkKey(@Nullable String key) {

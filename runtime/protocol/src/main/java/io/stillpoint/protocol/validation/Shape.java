@@ -14,7 +14,9 @@ public sealed interface Shape {
     BOOLEAN("Boolean"),
     INTEGER("Integer"),
     LONG("Long"),
-    BLOB("Blob");
+    BLOB("Blob"),
+    /** Seconds since the epoch. */
+    DATE("Date");
 
     private final String className;
 

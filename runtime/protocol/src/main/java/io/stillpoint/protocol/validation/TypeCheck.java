@@ -138,9 +138,11 @@ public final class TypeCheck {
     if (json instanceof Json.Arr) {
       throw serializationError(
           "Unrecognized collection type class "
-              + (shape == Shape.Scalar.BLOB
-                  ? "java.nio.ByteBuffer"
-                  : "java.lang." + shape.className()));
+              + switch (shape) {
+                case BLOB -> "java.nio.ByteBuffer";
+                case DATE -> "java.util.Date";
+                case STRING, BOOLEAN, INTEGER, LONG -> "java.lang." + shape.className();
+              });
     }
     switch (shape) {
       case STRING -> {
@@ -165,6 +167,11 @@ public final class TypeCheck {
         }
       }
       case BLOB -> blob(json);
+      case DATE -> {
+        if (!(json instanceof Json.Num)) {
+          throw notConvertible(json, shape);
+        }
+      }
     }
   }
 

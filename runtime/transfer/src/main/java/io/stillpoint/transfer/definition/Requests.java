@@ -46,7 +46,7 @@ record Requests(Consumer<String> notes) {
     }
     return switch ((Shape.Scalar) shape) {
       case BOOLEAN -> node.flag() ? Json.Bool.TRUE : Json.Bool.FALSE;
-      case INTEGER, LONG -> new Json.Num(Long.toString(node.number()), true);
+      case INTEGER, LONG, DATE -> new Json.Num(Long.toString(node.number()), true);
       case STRING, BLOB -> new Json.Str(node.text());
     };
   }

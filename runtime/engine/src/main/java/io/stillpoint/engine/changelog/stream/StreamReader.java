@@ -131,7 +131,7 @@ public final class StreamReader {
     return notFound("Stream: " + ref.arn() + " not found");
   }
 
-  private static ServiceException notFound(String detail) {
+  public static ServiceException notFound(String detail) {
     return new ServiceException(
         ErrorType.RESOURCE_NOT_FOUND, "Requested resource not found: " + detail);
   }
@@ -184,22 +184,22 @@ public final class StreamReader {
     return Math.min(head.next(), span().end());
   }
 
-  public ShardIterator iterator(GetShardIterator request) {
-    Shard shard =
-        Shard.allOf(stream).stream()
-            .filter(each -> each.id().equals(request.shardId()))
-            .findAny()
-            .orElseThrow(() -> notFound("Shard does not exist"));
-    Bookmark start =
-        switch (request.type()) {
-          case TRIM_HORIZON -> trimHorizon();
-          case LATEST -> latest();
-          case AT_TIMESTAMP -> at(requireNonNull(request.timestamp()));
-          case AT_SEQUENCE_NUMBER -> resume(shard, requireNonNull(request.sequenceNumber()), false);
-          case AFTER_SEQUENCE_NUMBER ->
-              resume(shard, requireNonNull(request.sequenceNumber()), true);
-        };
-    return iteratorAt(shard, start);
+  /** Returns empty if the stream lacks the shard. */
+  public Optional<ShardIterator> iterator(GetShardIterator request) {
+    return Shard.allOf(stream).stream()
+        .filter(each -> each.id().equals(request.shardId()))
+        .findAny()
+        .map(shard -> iteratorAt(shard, startOf(shard, request)));
+  }
+
+  private Bookmark startOf(Shard shard, GetShardIterator request) {
+    return switch (request.type()) {
+      case TRIM_HORIZON -> trimHorizon();
+      case LATEST -> latest();
+      case AT_TIMESTAMP -> at(requireNonNull(request.timestamp()));
+      case AT_SEQUENCE_NUMBER -> resume(shard, requireNonNull(request.sequenceNumber()), false);
+      case AFTER_SEQUENCE_NUMBER -> resume(shard, requireNonNull(request.sequenceNumber()), true);
+    };
   }
 
   private ShardIterator iteratorAt(Shard shard, Bookmark place) {
@@ -252,8 +252,9 @@ public final class StreamReader {
   }
 
   private long positionAt(Instant timestamp) {
-    if (timestamp.isAfter(now) || timestamp.isBefore(Instant.EPOCH)) {
-      throw ServiceException.validation("Timestamp must be between 1970 and the current time");
+    if (timestamp.isAfter(now)) {
+      throw ServiceException.invalidParameter(
+          "Timestamp parameter cannot be greater than the current timestamp");
     }
     long latest = latestPosition();
     long time = WriteTimes.of(timestamp);

@@ -3,7 +3,6 @@ package io.stillpoint.engine.dynamodb.stream;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.changelog.ChangeLogs;
@@ -50,8 +49,10 @@ public record StreamOperations(
     DeletedStreams deleted,
     SettingsSource settings,
     Listings listings) {
+  /** By table, and then the newest first: a label is the time at which the stream began. */
   private static final Comparator<StreamRef> ORDER =
-      Comparator.comparing((StreamRef ref) -> ref.table().name()).thenComparing(StreamRef::label);
+      Comparator.comparing((StreamRef ref) -> ref.table().name())
+          .thenComparing(StreamRef::label, Comparator.reverseOrder());
 
   /** Returns the operations by API name. */
   public Map<String, Operation> byName() {
@@ -83,9 +84,11 @@ public record StreamOperations(
       Caller caller, Predicate<String> visible, ListStreams request, CallContext context) {
     StreamRef start = request.exclusiveStart();
     TableRef only = request.table();
-    Optional<TableInfo> named = only == null ? Optional.empty() : finder.find(only, context);
+
     Stream<TableInfo> tables =
-        only == null ? tablesFrom(caller, visible, start, context) : named.stream();
+        only == null
+            ? tablesFrom(caller, visible, start, context)
+            : finder.find(only, context).stream();
     Predicate<StreamRef> isAfterStart = ref -> start == null || ORDER.compare(ref, start) > 0;
     NavigableSet<StreamRef> found = new TreeSet<>(ORDER);
     tables
@@ -94,15 +97,11 @@ public record StreamOperations(
         .limit(request.limit() + 1L)
         .forEach(found::add);
     // Read the streams of deleted tables last: a deletion saves them before it drops the table.
-    List<StreamRef> ended =
-        deleted.list(caller.account(), only == null ? null : only.name()).stream()
-            .filter(table -> visible.test(table.name()))
-            .flatMap(this::streamsOf)
-            .toList();
-    if (only != null && named.isEmpty() && ended.isEmpty()) {
-      throw TableDirectory.notFound(only.name());
-    }
-    ended.stream().filter(isAfterStart).forEach(found::add);
+    deleted.list(caller.account(), only == null ? null : only.name()).stream()
+        .filter(table -> visible.test(table.name()))
+        .flatMap(this::streamsOf)
+        .filter(isAfterStart)
+        .forEach(found::add);
     return List.copyOf(found);
   }
 
@@ -118,7 +117,8 @@ public record StreamOperations(
   private Stream<StreamRef> streamsOf(TableInfo table) {
     TableRef ref = TableRef.of(settings.current().region(), table.definition());
     return ChangeLogSettings.of(table.definition()).readableStreams(now()).stream()
-        .map(stream -> new StreamRef(ref, stream.label()));
+        .map(stream -> new StreamRef(ref, stream.label()))
+        .sorted(ORDER);
   }
 
   private Call describeStream(Caller caller, Json.Obj body) {
@@ -167,13 +167,25 @@ public record StreamOperations(
         Access.stream("GetShardIterator", request.stream()),
         context -> {
           ShardIterator iterator =
-              read(request.stream(), context, reader -> reader.iterator(request));
+              findIterator(request, context)
+                  .orElseThrow(() -> StreamReader.notFound("Shard does not exist"));
           return new JsonWriter()
               .object()
               .member("ShardIterator", iterator.encode())
               .endObject()
               .toBytes();
         });
+  }
+
+  /** Returns empty if the stream lacks the shard. */
+  private Optional<ShardIterator> findIterator(GetShardIterator request, CallContext context) {
+    try {
+      return read(request.stream(), context, reader -> reader.iterator(request));
+    } catch (ServiceException e) {
+      throw e.type() == ErrorType.RESOURCE_NOT_FOUND
+          ? StreamReader.notFound("Stream does not exist")
+          : e;
+    }
   }
 
   private Call getRecords(Caller caller, Json.Obj body) {

@@ -6,11 +6,17 @@ import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.dynamodb.Access;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.request.Caller;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.AwsOnlyRequest;
+import io.stillpoint.protocol.model.AwsOnlyRequest.Destination;
+import io.stillpoint.protocol.model.TableRef;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Implements the operations of global tables, Kinesis destinations and Contributor Insights, which
@@ -29,7 +35,7 @@ public record AwsOnlyOperations(TableOperations tables) {
   /** Returns the operations by API name. */
   public Map<String, Operation> byName() {
     return Map.ofEntries(
-        emptyList("ListGlobalTables", "GlobalTables"),
+        Map.entry("ListGlobalTables", AwsOnlyOperations::listGlobalTables),
         noGlobalTable("DescribeGlobalTable", GLOBAL_TABLE, ErrorType.GLOBAL_TABLE_NOT_FOUND),
         noGlobalTable(
             "DescribeGlobalTableSettings", GLOBAL_TABLE, ErrorType.GLOBAL_TABLE_NOT_FOUND),
@@ -39,10 +45,13 @@ public record AwsOnlyOperations(TableOperations tables) {
         rejected("UpdateGlobalTableSettings", GLOBAL_TABLE),
         rejected("UpdateTableReplicaAutoScaling", TABLE),
         operation("DescribeKinesisStreamingDestination", TABLE, this::describeKinesis),
-        rejected("EnableKinesisStreamingDestination", TABLE),
-        rejected("UpdateKinesisStreamingDestination", TABLE),
-        rejected("DisableKinesisStreamingDestination", TABLE),
-        emptyList("ListContributorInsights", "ContributorInsightsSummaries"),
+        destination(
+            "EnableKinesisStreamingDestination",
+            _ -> unsupported("EnableKinesisStreamingDestination")),
+        destination("UpdateKinesisStreamingDestination", AwsOnlyOperations::noDestinationToUpdate),
+        destination(
+            "DisableKinesisStreamingDestination", AwsOnlyOperations::noDestinationToDisable),
+        Map.entry("ListContributorInsights", this::listInsights),
         operation("DescribeContributorInsights", TABLE, this::describeInsights),
         operation("UpdateContributorInsights", TABLE, this::updateInsights));
   }
@@ -70,10 +79,11 @@ public record AwsOnlyOperations(TableOperations tables) {
   }
 
   private Bytes updateInsights(AwsOnlyRequest request, CallContext context) {
+    Bytes disabled = describeInsights(request, context);
     if (!"DISABLE".equals(request.action())) {
       throw unsupported("UpdateContributorInsights with an action other than DISABLE");
     }
-    return describeInsights(request, context);
+    return disabled;
   }
 
   private static ServiceException unsupported(String subject) {
@@ -81,15 +91,62 @@ public record AwsOnlyOperations(TableOperations tables) {
         subject + " is not supported: the feature exists only in AWS");
   }
 
-  private static Map.Entry<String, Operation> emptyList(String name, String member) {
-    Bytes response =
-        new JsonWriter().object().name(member).array().endArray().endObject().toBytes();
+  private static Call listGlobalTables(Caller caller, Json.Obj json) {
+    AwsOnlyRequest.checkListing(json);
+    return Call.control(Access.account("ListGlobalTables"), context -> emptyList("GlobalTables"));
+  }
+
+  private Call listInsights(Caller caller, Json.Obj json) {
+    String action = "ListContributorInsights";
+    TableRef table = AwsOnlyRequest.checkListing(json);
+    // The answer tells whether the table exists, so the caller's policies must cover it.
+    List<Access> accesses =
+        table == null
+            ? List.of(Access.account(action))
+            : List.of(Access.account(action), Access.table(action, table));
+    return Call.control(
+        accesses,
+        context -> {
+          if (table != null) {
+            tables.find(table, context);
+          }
+          return emptyList("ContributorInsightsSummaries");
+        });
+  }
+
+  private static Bytes emptyList(String member) {
+    return new JsonWriter().object().name(member).array().endArray().endObject().toBytes();
+  }
+
+  /** Returns an operation on a Kinesis destination, which fails once it has found the table. */
+  private Map.Entry<String, Operation> destination(
+      String name, Function<Destination, ServiceException> refusal) {
     return Map.entry(
         name,
         (caller, json) -> {
-          AwsOnlyRequest.checkListing(json);
-          return Call.control(Access.account(name), context -> response);
+          Destination request = Destination.from(json);
+          return Call.control(
+              Access.table(name, request.table()),
+              context -> {
+                tables.find(request.table(), context);
+                throw refusal.apply(request);
+              });
         });
+  }
+
+  private static ServiceException noDestinationToUpdate(Destination request) {
+    return invalidState(
+        "No streaming destination with streamArn: %s found for table with tableName: %s"
+            .formatted(request.streamArn(), request.table().name()));
+  }
+
+  private static ServiceException noDestinationToDisable(Destination request) {
+    return invalidState("KinesisStreamingDestination must be ACTIVE to perform DISABLE operation.");
+  }
+
+  private static ServiceException invalidState(String reason) {
+    return ServiceException.validation(
+        "Table is not in a valid state to enable Kinesis Streaming Destination: " + reason);
   }
 
   private static Map.Entry<String, Operation> noGlobalTable(

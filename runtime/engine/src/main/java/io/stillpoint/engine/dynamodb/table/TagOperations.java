@@ -5,7 +5,6 @@ import io.stillpoint.engine.catalog.CallContext;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.changelog.stream.StreamReader;
-import io.stillpoint.format.item.Strings;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.format.table.TableDefinition;
@@ -29,10 +28,6 @@ import org.jspecify.annotations.Nullable;
  * definition. Follows the conventions of {@link TableOperations}.
  */
 public record TagOperations(TableOperations tables) {
-  /** The limits per table or stream (Developer Guide, "Tagging restrictions in DynamoDB"). */
-  private static final int MAX_TAGS = 50;
-
-  private static final int MAX_BYTES = 10 * 1024;
 
   /** Lists all tags of a table or stream in key order. */
   public Bytes list(ListTagsOfResource request, CallContext context) {
@@ -84,18 +79,7 @@ public record TagOperations(TableOperations tables) {
   }
 
   private static TableTags withinLimits(Map<String, String> tags) {
-    if (tags.size() > MAX_TAGS) {
-      throw ServiceException.validation(
-          "Number of Tags exceed the current limit for the provided ResourceArn");
-    }
-    int bytes =
-        tags.entrySet().stream()
-            .mapToInt(tag -> Strings.utf8Length(tag.getKey() + tag.getValue()))
-            .sum();
-    if (bytes > MAX_BYTES) {
-      throw ServiceException.validation(
-          "Tag set size " + bytes + " bytes is above max size limit of " + MAX_BYTES + " bytes");
-    }
+    TagChange.checkLimits(tags);
     return new TableTags(tags);
   }
 
