@@ -143,6 +143,7 @@
     <bucket4j.version>8.24.0</bucket4j.version>
     <fastcsv.version>4.4.0</fastcsv.version>
     <snakeyaml.version>2.7</snakeyaml.version>
+    <partiql.version>0.4.0</partiql.version>
     <ion.version>1.12.3</ion.version>
     <tink.version>1.24.0</tink.version>
     <awssdk.version>2.61.10</awssdk.version>
@@ -804,6 +805,11 @@
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
         <version>${snakeyaml.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.partiql</groupId>
+        <artifactId>partiql-lang-kotlin</artifactId>
+        <version>${partiql.version}</version>
       </dependency>
       <dependency>
         <groupId>com.amazon.ion</groupId>

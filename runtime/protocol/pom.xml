@@ -47,6 +47,11 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.partiql</groupId>
+      <artifactId>partiql-lang-kotlin</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -161,9 +161,9 @@ class PartiqlIT {
   @Test
   void supportsAllTypesPathsAndFunctions() {
     run(
-        "INSERT INTO Pql VALUE {'pk': 'types', 'sk': -1.5e1, 't': 'it''s', 'm': {'l': [true, null, ?]}, 'ns': <<1, 2>>, 'bs': <<?>>}",
-        b(1),
-        b(2));
+        "INSERT INTO Pql VALUE {'pk': 'types', 'sk': -1.5e1, 't': 'it''s', 'm': {'l': [true, null, 0]}, 'ns': <<1, 2>>, 'bs': ?}",
+        AttributeValue.fromBs(List.of(b(2).b())));
+    run("UPDATE Pql SET m.l[2] = ? WHERE pk = 'types' AND sk = -15", b(1));
     Map<String, AttributeValue> item = table.get(key("types", n(-15)));
     assertEquals(
         List.of(AttributeValue.fromBool(true), AttributeValue.fromNul(true), b(1)),
@@ -194,6 +194,7 @@ class PartiqlIT {
             "contains(t, 'x') <> m.l[0]",
             "(sk > 0 OR t = 'a') IN [false]",
             "t != 'a'",
+            "sk IN <<-15, 5>>",
             "t NOT IN ('a', 'b')",
             "ns = <<2, 1>> -- comment")) {
       assertEquals(
@@ -295,14 +296,14 @@ class PartiqlIT {
   void rejectsInvalidStatementsAndWritesNothing() {
     var before = table.scan();
     """
-    DROP TABLE Pql | Expected data manipulation
+    DROP TABLE Pql | Unsupported operation
     DELETE FROM Pql | mandatory equality on all key attributes
     DELETE FROM Pql WHERE pk = 'p0' AND sk = 0 OR sk = 1 | mandatory equality
     DELETE FROM Pql WHERE pk = 'p0' AND sk IN [0, 1] | mandatory equality
-    DELETE FROM Pql WHERE pk = 'p0' AND sk = 0 ADN v = 1 | at character 44, found ADN
+    DELETE FROM Pql WHERE pk = 'p0' AND sk = 0 ADN v = 1 | Unexpected token after expression
     DELETE FROM Pql WHERE pk = 'p0' AND sk = 0 RETURNING ALL NEW * | Only RETURNING ALL OLD
     DELETE FROM Pql WHERE pk = ? AND sk = 0 | Number of parameters
-    UPDATE Pql SET v = set_add(v, 1) WHERE pk = 'p0' AND sk = 0 | take their elements as a set
+    UPDATE Pql SET v = set_add(v, 1) WHERE pk = 'p0' AND sk = 0 | must be a value with type SET
     UPDATE Pql SET sk = 5 WHERE pk = 'p0' AND sk = 0 | part of the key
     INSERT INTO Pql VALUE {'pk': 'x'} | should be present in the item: Key sk
     INSERT INTO Pql VALUE {'pk': 'x', 'sk': 1, 's': <<1, 1.0>>} | duplicates
@@ -312,8 +313,8 @@ class PartiqlIT {
     SELECT * FROM Pql WHERE pk = 'p0' ORDER BY v | must be part of the primary key
     FROM Pql SET v = 1 | mandatory equality
     DELETE FROM Pql WHERE (pk = 'p0' AND sk = 0) = false | mandatory equality
-    SELECT * FROM Pql WHERE (v IS BAG) IS BAG | well formed
-    SELECT * FROM Pql WHERE v IS COLOR | one of the types
+    SELECT * FROM Pql WHERE (v IS BAG) IS BAG | Unsupported operation: IsType
+    SELECT * FROM Pql WHERE v IS COLOR | Expected type name
     SELECT * FROM Pql WHERE v = 0e126 | Number overflow
     SELECT * FROM Pql.absent | does not have the specified index
     SELECT a.b, b FROM Pql | Duplicate identifiers

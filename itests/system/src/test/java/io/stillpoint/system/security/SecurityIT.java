@@ -146,7 +146,7 @@ class SecurityIT {
     delete.signed(key("read-only")).withHeader("Content-Encoding", "gzip").send();
     server.request("PutItem", put).signed(key("read-only")).send();
     String statements =
-        "[{'Statement':'DELETE FROM public WHERE k = 1'},{'Statement':'DELETE FROM hidden WHERE k = 1'}]}";
+        "[{'Statement':'DELETE FROM \\'public\\' WHERE k = 1'},{'Statement':'DELETE FROM hidden WHERE k = 1'}]}";
     server
         .request("BatchExecuteStatement", "{'Statements':" + statements)
         .signed(key("restricted"))

@@ -37,7 +37,8 @@ public record StatementBinder(Map<String, AttributeValue> values) {
       }
     }
     // Rejects overlapping paths, which could make a result far larger than its item.
-    PathTree.of(List.copyOf(columns.values()), binding);
+    // DynamoDB's error names the later path first.
+    PathTree.of(List.copyOf(columns.values()).reversed(), binding);
     return new Projection(
         (item, deadline) -> {
           Scope scope = new Scope(item, deadline);

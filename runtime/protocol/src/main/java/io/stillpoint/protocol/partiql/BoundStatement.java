@@ -4,6 +4,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.Projection;
 import io.stillpoint.protocol.expression.StatementBinder;
 import io.stillpoint.protocol.model.StatementRequest;
@@ -37,6 +38,9 @@ public record BoundStatement(
 
   /** Binds the select list. Returns null if the statement has none or selects all attributes. */
   public @Nullable Projection projection() {
+    if (syntax instanceof Statement.Select select && select.columnError() != null) {
+      throw ServiceException.validation(select.columnError());
+    }
     return syntax instanceof Statement.Select select && !select.columns().isEmpty()
         ? binder().columns(select.columns())
         : null;

@@ -25,11 +25,13 @@ public sealed interface Statement {
    *
    * @param index null to read the table itself
    * @param columns empty for {@code *}
+   * @param columnError why the select list is invalid, or null. DynamoDB first checks the table.
    */
   record Select(
       TableRef table,
       @Nullable String index,
       List<Syntax.Path> columns,
+      @Nullable String columnError,
       @Nullable Syntax where,
       List<Order> orderBy)
       implements Statement {}

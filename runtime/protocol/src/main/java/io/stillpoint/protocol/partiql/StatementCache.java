@@ -2,6 +2,7 @@ package io.stillpoint.protocol.partiql;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.StatementRequest;
 
 /**
@@ -21,13 +22,18 @@ public final class StatementCache {
   /**
    * Parses a statement and substitutes its parameters.
    *
-   * @throws io.stillpoint.protocol.error.ServiceException VALIDATION if either is invalid
+   * @throws ServiceException VALIDATION if either is invalid
    */
   public BoundStatement bind(StatementRequest request) {
-    ParsedStatement statement =
-        request.parameters().isEmpty()
-            ? StatementParser.parse(request.text())
-            : parsed.get(request.text(), StatementParser::parse);
-    return statement.bind(request);
+    try {
+      ParsedStatement statement =
+          request.parameters().isEmpty()
+              ? StatementParser.parse(request.text())
+              : parsed.get(request.text(), StatementParser::parse);
+      return statement.bind(request);
+    } catch (ServiceException e) {
+      StatementParameters.check(request.parameters());
+      throw e;
+    }
   }
 }

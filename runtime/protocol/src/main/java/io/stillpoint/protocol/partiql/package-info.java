@@ -4,6 +4,6 @@
  * that a WHERE clause selects.
  *
  * <p>Invalid statements raise a ValidationException. Its message is DynamoDB's where the ExtendDB,
- * dynoxide or dynamodb-conformance projects have recorded one. Syntax errors add a position.
+ * dynoxide or dynamodb-conformance projects have recorded one.
  */
 package io.stillpoint.protocol.partiql;

@@ -31,6 +31,7 @@ import io.stillpoint.protocol.model.StatementRequest;
 import io.stillpoint.protocol.partiql.BoundStatement;
 import io.stillpoint.protocol.partiql.Statement;
 import io.stillpoint.protocol.partiql.StatementCache;
+import io.stillpoint.protocol.partiql.StatementParameters;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +50,8 @@ public record ExecuteTransactionOperation(
       try {
         statements.add(bind(each));
       } catch (ServiceException e) {
+        // An invalid parameter of any statement comes first, and without the statement's index.
+        request.statements().forEach(any -> StatementParameters.check(any.parameters()));
         throw invalidAt(statements.size(), e);
       }
     }
