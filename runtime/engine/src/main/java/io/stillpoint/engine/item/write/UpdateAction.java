@@ -76,7 +76,7 @@ public record UpdateAction(
     if (after == null) {
       return new Effect(Change.Kind.CHECK, current, result);
     }
-    checkIndexKeys(table, after);
+    IndexKeys.checkUpdated(table, after, program.touchedTopLevel());
     checkDepth(after.values(), 1);
     StoredItem item = current == null ? StoredItem.of(after) : current.replace(names, after);
     if (IndexEntries.exceedsItemSizeLimit(table, item)) {
@@ -84,14 +84,6 @@ public record UpdateAction(
     }
     item.requireStorable();
     return new Effect(Change.Kind.PUT, item, result);
-  }
-
-  /**
-   * Validates only the updated attributes. An item that predates an index may keep an invalid index
-   * key, and then stays out of that index.
-   */
-  private void checkIndexKeys(TableDefinition table, Map<String, AttributeValue> item) {
-    IndexKeys.checkUpdated(table, item, requireNonNull(program).touchedTopLevel());
   }
 
   private static void checkDepth(Collection<AttributeValue> values, int depth) {
