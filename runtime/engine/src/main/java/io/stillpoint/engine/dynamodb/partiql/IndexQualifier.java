@@ -31,6 +31,7 @@ final class IndexQualifier {
     IndexDefinition index =
         table
             .index(requireNonNull(select.index()))
+            .filter(named -> named.isMaintained() && !named.isAllocating())
             .orElseThrow(
                 () -> ServiceException.validation("The table does not have the specified index"));
     if (index.vector() != null) {
