@@ -193,7 +193,7 @@ class SecurityIT {
         () -> server.asOwner("PutItem", put) != null && !auditTrail("audit-data.log").isEmpty());
     for (String verb : List.of("SELECT *", "DELETE")) {
       server.asOwner(
-          "ExecuteStatement", "{'Statement':'" + verb + " FROM public WHERE k=31415926'}");
+          "ExecuteStatement", "{'Statement':'" + verb + " FROM \\'public\\' WHERE k=31415926'}");
     }
     awaitAudited("audit-data.log", "user:owner", "action:PutItem,resource:public,result:done");
     String trail = auditTrail("audit.log") + auditTrail("audit-data.log");
