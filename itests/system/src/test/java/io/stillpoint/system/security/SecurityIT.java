@@ -217,7 +217,10 @@ class SecurityIT {
     assertEquals(DENIED, request.signed(key("restricted")).outcome(), "outside the table patterns");
     String body = request.body();
     if (body.contains(ACCOUNT)) {
-      assertEquals(DENIED, request.signed(key("other")).outcome(), "ARN of another account");
+      // A plain name beside the ARN is the sender's table, so the request has two accounts.
+      String refusal = body.contains("\"public\"") ? "from a single account" : DENIED;
+      String response = request.signed(key("other")).send();
+      assertTrue(response.contains(refusal), "ARN of another account: " + response);
     }
 
     // A name, or an ARN that is relabeled as the caller's, must not lead to the owner's resource.

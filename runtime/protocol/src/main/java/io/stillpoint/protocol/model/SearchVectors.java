@@ -14,8 +14,10 @@ import io.stillpoint.format.table.VectorSchema;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.Expression;
 import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.validation.ConstraintCheck;
 import io.stillpoint.protocol.validation.FaultException;
 import io.stillpoint.protocol.validation.Shape;
+import io.stillpoint.protocol.validation.TypeCheck;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -62,8 +64,10 @@ public record SearchVectors(
    * @throws ServiceException with DynamoDB's error if the body is invalid
    */
   public static SearchVectors from(Json.Obj request) {
+    TypeCheck.check(request, SHAPE);
     SearchVectorsMembers.check(request);
-    Input input = Input.validate(request, SHAPE);
+    ConstraintCheck.check(request, SHAPE);
+    Input input = new Input(request);
     int topK = input.clampedInt("TopK", 0);
     if (topK > MAX_TOP_K) {
       throw Input.invalid(
