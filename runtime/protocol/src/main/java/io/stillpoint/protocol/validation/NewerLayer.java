@@ -148,7 +148,7 @@ public enum NewerLayer {
       return anonymous("[ALL_OLD, UPDATED_OLD, ALL_NEW, UPDATED_NEW, NONE]");
     }
     if (violation.isAt(OPERATOR)) {
-      // "ALL" is DynamoDB's own mistake.
+      // DynamoDB is reported to say "[ALL, OR]" here. The rest of that sentence is inferred.
       return this == PLAIN
           ? OlderLayer.describe(violation.of(Constraint.oneOf("AND", "OR")))
           : anonymous("[ALL, OR]");

@@ -78,6 +78,7 @@ class RequestTableTest {
             "recorded: dynamodb-conformance",
             "recorded: extenddb issue 365",
             "reported in 2026",
+            "inferred",
             "API reference",
             "ours");
     assertAll(

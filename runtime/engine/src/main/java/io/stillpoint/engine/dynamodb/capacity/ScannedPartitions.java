@@ -28,7 +28,10 @@ final class ScannedPartitions {
   /** A new on-demand table has four partitions, and a small provisioned table has one. */
   private static final int ON_DEMAND = 4;
 
-  /** Observed in DynamoDB: partitions divide the MD5 hashes of this text followed by the key. */
+  /**
+   * DynamoDB orders ties by the MD5 hash of this text and the key. We infer that its partitions
+   * divide the same hashes.
+   */
   private static final Bytes SALT = Bytes.utf8("Outliers");
 
   private ScannedPartitions() {}
