@@ -9,7 +9,7 @@ import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
-import java.util.regex.Pattern;
+import io.stillpoint.protocol.validation.TableNames;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ListStreams(@Nullable TableRef table, @Nullable StreamRef exclusiveStart, int limit) {
   private static final int MAX_LIMIT = 100;
-  private static final Pattern TABLE_NAME = Pattern.compile("[a-zA-Z0-9_.-]{3,255}");
   private static final Shape.Struct SHAPE =
       Shape.struct(
           "ListStreamsInput",
@@ -36,7 +35,7 @@ public record ListStreams(@Nullable TableRef table, @Nullable StreamRef exclusiv
    */
   public static ListStreams from(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
-    if (input.has("TableName") && !TABLE_NAME.matcher(input.requiredText("TableName")).matches()) {
+    if (input.has("TableName") && !TableNames.isName(input.requiredText("TableName"))) {
       // DynamoDB says this whatever is wrong with the name, even of an ARN.
       throw Input.invalid(
           "TableName must be at least 3 characters long and at most 255 characters long");

@@ -5,15 +5,13 @@ import io.stillpoint.protocol.expression.Syntax;
 import io.stillpoint.protocol.model.ReturnValues;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.protocol.partiql.Node.Change;
+import io.stillpoint.protocol.validation.TableNames;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Turns a syntax tree into one of DynamoDB's statements, or refuses it. */
 record StatementLowering(ValueLowering values) {
-  private static final Pattern TABLE_NAME = Pattern.compile("[a-zA-Z0-9_.-]{3,255}");
-
   private record Target(TableRef table, @Nullable String index) {}
 
   Statement statement(Node tree) {
@@ -131,7 +129,7 @@ record StatementLowering(ValueLowering values) {
   /** Unlike a TableName parameter, a statement cannot name its table by ARN. */
   private static TableRef table(Node node) {
     String name = PathLowering.name(node);
-    if (!TABLE_NAME.matcher(name).matches()) {
+    if (!TableNames.isName(name)) {
       throw ServiceException.validation(
           "Table name should be within the length [3, 255] and only contain 'a-z', 'A-Z', '0-9',"
               + " '-', '_', '.'.");

@@ -4,14 +4,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Recognizes table ARNs, which DynamoDB accepts wherever it accepts a table name. */
+/** Recognizes table names, and the ARNs that most operations accept in their place. */
 public final class TableNames {
+  private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.-]{3,255}");
+
   /** Groups: region, account, name. */
   private static final Pattern ARN =
-      Pattern.compile(
-          "arn:aws[a-z-]*:dynamodb:([a-z0-9-]+):([0-9]{12}):table/([a-zA-Z0-9_.-]{3,255})");
+      Pattern.compile("arn:aws[a-z-]*:dynamodb:([a-z0-9-]+):([0-9]{12}):table/(" + NAME + ")");
 
   private TableNames() {}
+
+  /** Returns whether a string is a valid table name. An ARN is not. */
+  public static boolean isName(String text) {
+    return NAME.matcher(text).matches();
+  }
 
   /** Returns whether a string is a table ARN. */
   public static boolean isArn(String text) {
