@@ -69,7 +69,7 @@ final class KeyPrincipal {
             ConditionKeys.USER_NAME,
             List.of(key.name()),
             ConditionKeys.KEY_ROLE_ARN,
-            role.map(DeclaredRole::arn).stream().toList());
+            List.of(IamArns.role(key.account(), key.grant().role().name())));
     RequestContext identity = name -> values.getOrDefault(name, List.of());
     Map<String, String> roleTags = role.map(DeclaredRole::tags).orElse(Map.of());
     return new Principal(

@@ -15,6 +15,7 @@ import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.engine.admin.RoleDefinition;
 import io.stillpoint.engine.policy.AccessRequest;
 import io.stillpoint.engine.policy.ConditionKeys;
+import io.stillpoint.engine.policy.Policy;
 import io.stillpoint.engine.policy.Principal;
 import io.stillpoint.engine.policy.RequestContext;
 import java.io.IOException;
@@ -78,6 +79,27 @@ class KeyPrincipalTest extends RoleFixture {
             "aws:principaltag/tier",
             "gold")
         .forEach((key, value) -> assertEquals(List.of(value), principal().context().values(key)));
+  }
+
+  @Test
+  @Tag("IAM-8")
+  void fallsUnderResourcePolicyThatNamesItsBuiltInRole() {
+    NewKey reader =
+        new NewKey("reader", ACCOUNT, "read-only", List.of(), Map.of(), Optional.empty());
+    id = keys.create(reader).accessKeyId();
+    assertFalse(allows(principal().under(denying("read-only")), "GetItem"));
+    assertTrue(allows(principal().under(denying("admin")), "GetItem"));
+  }
+
+  private static Policy denying(String role) {
+    String json =
+        """
+        {"Version": "2012-10-17", "Statement": [{"Effect": "Deny", "Action": "dynamodb:*",
+          "Resource": "*", "Principal": {"AWS": "arn:aws:iam::000000000000:role/ROLE"}}]}
+        """
+            .replace("ROLE", role);
+    String table = "arn:aws:dynamodb:us-east-1:000000000000:table/Orders";
+    return Policy.parseStored(Policy.Kind.RESOURCE, table, json, ACCOUNT, "us-east-1");
   }
 
   @Test
