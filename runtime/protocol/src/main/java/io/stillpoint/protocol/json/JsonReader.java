@@ -172,6 +172,17 @@ public final class JsonReader {
     return reaches(request, TRUNCATION_DEPTH);
   }
 
+  /**
+   * Refuses a request that could not be read again if it were stored. Visits every node.
+   *
+   * @throws ServiceException a ValidationException if it nests deeper than {@link #MAX_DEPTH}
+   */
+  public static void requireStorable(Json.Obj request) {
+    if (reaches(request, MAX_DEPTH + 1)) {
+      throw ServiceException.validation(TOO_DEEP);
+    }
+  }
+
   private static boolean reaches(Json json, int depth) {
     return switch (json) {
       case Json.Obj object -> anyReaches(object.members().values(), depth - 1);

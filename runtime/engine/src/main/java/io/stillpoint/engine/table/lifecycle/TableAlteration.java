@@ -28,6 +28,7 @@ import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.json.JsonReader;
 import io.stillpoint.protocol.model.TableChange;
 import java.util.Map;
 import java.util.Optional;
@@ -68,6 +69,8 @@ final class TableAlteration {
 
   /** Changes a table as specified by {@link TableLifecycle#update}. */
   TableInfo update(TableInfo table, TableChange change, Deadline deadline) {
+    // If the instance is slow, the intent stores the request.
+    JsonReader.requireStorable(change.body());
     TableDefinition next = plan(table, change.operation(), change.body());
     if (table.isPending()) {
       // DynamoDB would accept this change now, so the error must be one that SDKs retry.

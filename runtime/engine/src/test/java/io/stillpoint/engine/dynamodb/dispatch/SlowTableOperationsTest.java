@@ -16,6 +16,7 @@ import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.protocol.json.JsonReader;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.List;
@@ -167,6 +168,35 @@ class SlowTableOperationsTest {
       assertTrue(result.index("byG").isPresent(), "the accepted update is applied");
       assertTrue(result.deletionProtection(), "the concurrent change is kept");
     }
+  }
+
+  /** The intent stores the whole request, also the members that mean nothing. */
+  @Test
+  void acceptsOnlyRequestsThatItCanReadAgain() {
+    try (ApiServer server = server()) {
+      server.create("FarExpiring");
+      server.awaitActive("FarExpiring");
+      beforeChange =
+          deadline -> {
+            throw new OutcomeUnknownException("the connection was lost");
+          };
+      for (int depth : List.of(JsonReader.MAX_DEPTH + 1, 200)) {
+        Client.Reply reply = server.client.send("UpdateTimeToLive", nestedTo(depth));
+        server.client.ok("ListTables", "{}");
+        assertEquals(JsonReader.TOO_DEEP, reply.message());
+      }
+      server.client.ok("UpdateTimeToLive", nestedTo(JsonReader.MAX_DEPTH));
+      assertContains(
+          server.client.ok("DescribeTimeToLive", "{'TableName':'FarExpiring'}"), "ENABLING");
+    }
+  }
+
+  private static String nestedTo(int depth) {
+    return "{'Unknown':"
+        + "[".repeat(depth - 1)
+        + "]".repeat(depth - 1)
+        + ","
+        + ENABLE_TTL.substring(1);
   }
 
   @Test
