@@ -54,7 +54,7 @@ class LocalPinsTest {
 
   private static ServerRegistry.Report reportOf(String server) {
     var idle = new Servers.Activity(List.of(), Map.of(), 0, List.of(), List.of());
-    var details = new ServerDetails("", "", "", 1, Map.of(), "", List.of(), idle);
+    var details = new ServerDetails("", "", "", 1, false, Map.of(), "", List.of(), idle);
     return new ServerRegistry.Report(server, Instant.EPOCH, Map.of(), Map.of(), details);
   }
 

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address the URL on which the endpoint listens; empty if it does not
  * @param dataFormat the number of the latest {@link DataFormat} that it can read
+ * @param enforcesPolicies whether it knows resource policies; 0.2.0 does not
  * @param bundles the version of each bundle, by symbolic name
  * @param health the name of the server's overall health status
  * @param masterKeys the fingerprints of the master keys that it can read
@@ -32,6 +33,7 @@ public record ServerDetails(
     String address,
     String version,
     int dataFormat,
+    boolean enforcesPolicies,
     Map<String, String> bundles,
     String health,
     List<String> masterKeys,
@@ -74,6 +76,12 @@ public record ServerDetails(
               Objects.requireNonNullElse(
                   fields.optional("dataFormat", INT, ServerDetails::laterFormat),
                   DataFormat.ORIGINAL.number()),
+              Objects.requireNonNullElse(
+                  fields.optional(
+                      "enforcesPolicies",
+                      BOOLEAN,
+                      server -> server.enforcesPolicies() ? true : null),
+                  false),
               fields.required("bundles", mapOf(TEXT), ServerDetails::bundles),
               fields.required("health", TEXT, ServerDetails::health),
               fields.required("masterKeys", listOf(TEXT), ServerDetails::masterKeys),

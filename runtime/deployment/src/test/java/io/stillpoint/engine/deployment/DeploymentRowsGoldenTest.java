@@ -26,6 +26,7 @@ class DeploymentRowsGoldenTest {
             "http://h:8000",
             "0.1.0",
             1,
+            false,
             Map.of("a", "1.0", "b", "2.0"),
             "WARN",
             List.of("k1"),

@@ -6,6 +6,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
+import io.stillpoint.engine.deployment.ServerRegistry.Peer;
 import io.stillpoint.engine.deployment.ServerRegistry.Reach;
 import io.stillpoint.engine.deployment.ServerRegistry.Report;
 import io.stillpoint.engine.deployment.Timelines;
@@ -59,6 +60,26 @@ public final class PlacementRules {
    */
   public void prepareForTable(String instance, Deadline deadline) {
     timelines.registerIfNecessary(instance, deadline);
+  }
+
+  /**
+   * Refuses a resource policy while a server of 0.2.0 runs, which could no longer serve the table.
+   *
+   * @throws ServiceException VALIDATION, with a message that names no host
+   */
+  public void requirePolicySupport(Deadline deadline) {
+    List<String> older =
+        servers.others(deadline).stream()
+            .filter(Peer::live)
+            .map(Peer::report)
+            .filter(server -> !server.details().enforcesPolicies())
+            .map(Report::id)
+            .toList();
+    if (!older.isEmpty()) {
+      throw ServiceException.validation(
+          "Not every server can enforce a resource policy. Upgrade %s first (see server:list)."
+              .formatted(String.join(", ", older)));
+    }
   }
 
   private Optional<String> reachProblem(String instance, Deadline deadline) {

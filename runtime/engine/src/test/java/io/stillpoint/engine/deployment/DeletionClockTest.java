@@ -167,7 +167,7 @@ class DeletionClockTest {
 
   private void reportOtherServer(Instant time) {
     Servers.Activity idle = new Servers.Activity(List.of(), Map.of(), 0, List.of(), List.of());
-    ServerDetails details = new ServerDetails("", "", "", 1, Map.of(), "", List.of(), idle);
+    ServerDetails details = new ServerDetails("", "", "", 1, false, Map.of(), "", List.of(), idle);
     deployment.servers.put(
         new ServerRegistry.Report("other", time, Map.of(), Map.of(), details),
         TestEngine.deadline());

@@ -117,7 +117,8 @@ class FormatGateTest extends TimelineFixture {
   private Report list(String id, DataFormat readable) {
     Servers.Activity none = new Servers.Activity(List.of(), Map.of(), 0, List.of(), List.of());
     ServerDetails details =
-        new ServerDetails("host", "", "0.1.0", readable.number(), Map.of(), "OK", List.of(), none);
+        new ServerDetails(
+            "host", "", "0.1.0", readable.number(), false, Map.of(), "OK", List.of(), none);
     Report report = new Report(id, Instant.EPOCH, Map.of(), Map.of(), details);
     Rows.of(home.database.coordination())
         .create(ServerRegistry.COLLECTION, id, ServerRegistry.codec(id).encode(report), deadline());

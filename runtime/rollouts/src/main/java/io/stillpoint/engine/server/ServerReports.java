@@ -34,6 +34,7 @@ final class ServerReports {
             server.address(),
             server.version(),
             DataFormat.LATEST.number(),
+            /* enforcesPolicies= */ true,
             server.bundles(),
             server.health().name(),
             server.masterKeys(),

@@ -37,7 +37,7 @@ class ServingPeersTest {
             Instant.EPOCH,
             Map.of("home", Reach.SERVING),
             draining ? Map.of() : Map.of("home", CallCounts.NONE),
-            new ServerDetails("", "", "", 1, Map.of(), health, List.of(), none));
+            new ServerDetails("", "", "", 1, false, Map.of(), health, List.of(), none));
     EngineClock clock = new EngineClock();
     Peer peer =
         new Peer(report, clock.nanoTime() - Duration.ofSeconds(age).toNanos(), Duration.ZERO);

@@ -55,6 +55,7 @@ class UpgradeAdminTest {
         Instant.EPOCH,
         Map.of(),
         Map.of(),
-        new ServerDetails("host", "", "version", dataFormat, Map.of(), "OK", List.of(), none));
+        new ServerDetails(
+            "host", "", "version", dataFormat, false, Map.of(), "OK", List.of(), none));
   }
 }

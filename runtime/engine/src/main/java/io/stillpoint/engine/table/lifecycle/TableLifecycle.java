@@ -20,9 +20,11 @@ import io.stillpoint.engine.deployment.DeletionClock;
 import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.format.table.AttachedPolicy;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.model.PolicyRequest;
 import io.stillpoint.protocol.model.TableChange;
 import io.stillpoint.server.hook.StepListener;
 import io.stillpoint.support.concurrent.Backoff;
@@ -193,6 +195,9 @@ public final class TableLifecycle implements AutoCloseable {
    *     read; nothing was changed
    */
   public TableInfo update(TableInfo table, TableChange change, Deadline deadline) {
+    if (change instanceof PolicyRequest request && request.policy() != null) {
+      placementRules.requirePolicySupport(deadline);
+    }
     return alteration.update(table, change, deadline);
   }
 
@@ -206,6 +211,9 @@ public final class TableLifecycle implements AutoCloseable {
   public void create(TableDefinition definition, String instance, Deadline deadline) {
     if (registry.find(definition.account(), definition.name(), deadline).isPresent()) {
       throw TableErrors.exists(definition.name());
+    }
+    if (AttachedPolicy.existsIn(definition)) {
+      placementRules.requirePolicySupport(deadline);
     }
     placementRules.prepareForTable(instance, deadline);
     long limit = maxTables.applyAsLong(definition.account());

@@ -14,16 +14,22 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.access.BuiltInPolicies;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Items;
+import io.stillpoint.engine.admin.Servers;
+import io.stillpoint.engine.deployment.ServerDetails;
+import io.stillpoint.engine.deployment.ServerRegistry;
+import io.stillpoint.engine.deployment.ServerRegistry.Report;
 import io.stillpoint.engine.dynamodb.partiql.ItemAdmin;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Role;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.protocol.json.JsonFields;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -139,6 +145,38 @@ class ResourcePolicyTest {
         assertAllowed(client, request.getKey(), request.getValue());
       });
     }
+  }
+
+  @Test
+  void refusesPolicyWhileServerWithoutPoliciesRuns() {
+    String rule = rule("Deny", "'*'", "DeleteItem");
+    String create =
+        """
+        {'TableName':'New','AttributeDefinitions':[{'AttributeName':'h','AttributeType':'S'}],
+         'KeySchema':[{'AttributeName':'h','KeyType':'HASH'}],'BillingMode':'PAY_PER_REQUEST',
+         'ResourcePolicy':%s}
+        """
+            .formatted(document(rule));
+    admin.ok("PutResourcePolicy", put(ARN, rule, ""));
+    reportPeer(/* enforcesPolicies= */ false);
+
+    assertFails(admin, "PutResourcePolicy", put(ARN, rule, ""), "Upgrade peer");
+    assertFails(admin, "CreateTable", create, "Upgrade peer");
+    admin.ok("DeleteResourcePolicy", OWN);
+    server.create("Plain");
+
+    reportPeer(/* enforcesPolicies= */ true);
+    admin.ok("PutResourcePolicy", put(ARN, rule, ""));
+    admin.ok("CreateTable", create);
+  }
+
+  private void reportPeer(boolean enforcesPolicies) {
+    var idle = new Servers.Activity(List.of(), Map.of(), 0, List.of(), List.of());
+    var details = new ServerDetails("", "", "", 3, enforcesPolicies, Map.of(), "", List.of(), idle);
+    var instances = Map.of(ServerRegistry.ANY_OTHER, ServerRegistry.Reach.SERVING);
+    server.engine.deployment.servers.put(
+        new Report("peer", Instant.EPOCH, instances, Map.of(), details),
+        Deadline.after(Duration.ofSeconds(30)));
   }
 
   @Test
