@@ -13,13 +13,6 @@ record DecimalText(String text) {
     return fitsInt(exponent()) && fitsInt(scale());
   }
 
-  /** Returns whether the count of digits before the point is too large for an int. */
-  boolean hasWrappingMagnitude() {
-    long precision =
-        mantissa().chars().filter(Character::isDigit).dropWhile(digit -> digit == '0').count();
-    return precision - scale() > Integer.MAX_VALUE;
-  }
-
   private long scale() {
     String mantissa = mantissa();
     int point = mantissa.indexOf('.');
