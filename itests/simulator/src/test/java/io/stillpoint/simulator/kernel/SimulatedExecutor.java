@@ -48,6 +48,9 @@ public final class SimulatedExecutor extends ScheduledThreadPoolExecutor {
   SimulatedExecutor(int threads) {
     super(0);
     this.threads = threads;
+    // The JDK keeps each live pool in a hash set. Here all hash codes are equal, so the pools of
+    // earlier seeds would make each new one slower.
+    super.shutdown();
   }
 
   /** Replaces the constructor of {@code ThreadPoolExecutor} with these parameters. */
@@ -164,6 +167,11 @@ public final class SimulatedExecutor extends ScheduledThreadPoolExecutor {
   @Override
   public boolean isShutdown() {
     return shutDown;
+  }
+
+  @Override
+  public boolean isTerminated() {
+    return shutDown && workers.isEmpty();
   }
 
   @Override
