@@ -217,8 +217,9 @@ class SecurityIT {
     assertEquals(DENIED, request.signed(key("restricted")).outcome(), "outside the table patterns");
     String body = request.body();
     if (body.contains(ACCOUNT)) {
-      // A plain name beside the ARN is the sender's table, so the request has two accounts.
-      String refusal = body.contains("\"public\"") ? "from a single account" : DENIED;
+      // These samples also name one of the sender's tables, so they have two accounts.
+      boolean mixed = sample.operation().matches("(Batch|Transact)(Get|Write)Items?");
+      String refusal = mixed ? "from a single account" : DENIED;
       String response = request.signed(key("other")).send();
       assertTrue(response.contains(refusal), "ARN of another account: " + response);
     }
